@@ -5,6 +5,8 @@ if((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LE
    (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
   message(FATAL_ERROR "${CMAKE_CXX_COMPILER} has the version ${CMAKE_CXX_COMPILER_VERSION}, which is too old for Wavetank's "
                       "coroutines. Set CXX to g++ 12, clang 14 or a later one, and configure a new folder.")
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL AppleClang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Wavetank needs the ranges of C++20. Install the command line tools of Xcode 16 or later.")
 endif()
 
 set(CMAKE_CXX_STANDARD 20)
@@ -13,6 +15,11 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_UNITY_BUILD OFF)  # wt_unity_build names the targets that are fit for it.
 if(EMSCRIPTEN)
   add_compile_options(-fwasm-exceptions)
+elseif(WIN32)
+  # With completion ports, Asio waits for writability on a second thread, and cannot always give a socket back.
+  add_compile_definitions(_WIN32_WINNT=0x0A00 WIN32_LEAN_AND_MEAN NOGDI BOOST_ASIO_DISABLE_IOCP)
+  add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wa,-mbig-obj>)
+  add_link_options(LINKER:--stack,8388608)  # Parsers limit their depth for the stack of Linux.
 else()
   add_compile_options(-fPIC)  # one setting for libraries and programs: they share the precompiled header
 endif()
@@ -78,7 +85,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 else()
   wt_add_cxx_options("SHELL:-Xclang -fno-pch-timestamp" -Wno-missing-braces -Wno-unused-command-line-argument
                      -Wno-mismatched-tags)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 18)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 18 AND NOT APPLE)
     # Later versions name some of Abseil's templates differently from g++, which has built the distribution's library.
     wt_add_cxx_options(-fclang-abi-compat=17)
     # libstdc++ 12 calls a deprecated function in std::stable_sort, and these versions blame the caller.
@@ -106,7 +113,7 @@ endif()
 # It silently ignores GCC's objects for link-time optimisation, which an including project can turn on in many ways.
 find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-19/bin /usr/lib/llvm-14/bin)
 string(TOUPPER "${CMAKE_BUILD_TYPE}" configuration)
-if(WT_LLD AND PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION AND
+if(WT_LLD AND LINUX AND PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION AND
    NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION_${configuration} AND
    NOT (CMAKE_C_COMPILER_ID STREQUAL GNU AND "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES -flto))
   cmake_path(GET WT_LLD PARENT_PATH lld_folder)
@@ -131,7 +138,7 @@ if(SKBUILD OR NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 find_program(WT_CCACHE ccache)
-if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT EMSCRIPTEN AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT EMSCRIPTEN AND NOT CMAKE_HOST_WIN32 AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   # With its cache of inodes it does not hash a precompiled header again for each unit.
   # Huge pages for its heap save clang a tenth of its time.
   set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864

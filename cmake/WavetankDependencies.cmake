@@ -1,10 +1,33 @@
 # Finds the libraries of the product. One error names all that are missing, with the command that installs them.
 include_guard()
 
-if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
-  message(FATAL_ERROR "Wavetank builds only on Linux. On another system, run its container image: "
-                      "see docs/start/container.md.")
+if(NOT LINUX AND NOT APPLE AND NOT MINGW)
+  message(FATAL_ERROR "Wavetank builds on Linux, on macOS, and on Windows with MinGW-w64, but not with MSVC. "
+                      "See docs/reference/systems.md.")
 endif()
+
+# wt_install_command(out package…): the command that installs these packages of Debian, or this system's equivalents.
+function(wt_install_command out)
+  set(names ${ARGN})
+  set(command "sudo apt-get install")
+  if(NOT LINUX)
+    list(TRANSFORM names REPLACE "^lib(.*)-dev$" "\\1")
+    foreach(pair absl=abseil ssl=openssl boost1.81=boost zlib1g-dev=zlib pkg-config=pkgconf protobuf-compiler=protobuf)
+      string(REGEX MATCH "(.*)=(.*)" pair ${pair})
+      list(TRANSFORM names REPLACE "^${CMAKE_MATCH_1}$" ${CMAKE_MATCH_2})
+    endforeach()
+    set(command "brew install")
+  endif()
+  if(WIN32)
+    list(TRANSFORM names REPLACE "^abseil$" abseil-cpp)
+    list(TRANSFORM names REPLACE "^catch2$" catch)
+    list(TRANSFORM names PREPEND mingw-w64-ucrt-x86_64-)
+    set(command "pacman -S")
+  endif()
+  list(REMOVE_DUPLICATES names)
+  list(JOIN names " " names)
+  set(${out} "${command} ${names}" PARENT_SCOPE)
+endfunction()
 
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
 set(wt_missing "")
@@ -94,15 +117,14 @@ if(WT_TESTS)
   find_package(Catch2 QUIET)
   wt_need(Catch2_FOUND catch2)
   find_package(rapidcheck QUIET)
-  wt_need(rapidcheck_FOUND librapidcheck-dev)
+  if(LINUX)  # Homebrew and MSYS2 have no package of it.
+    wt_need(rapidcheck_FOUND librapidcheck-dev)
+  endif()
 endif()
 
 if(wt_missing)
-  list(REMOVE_DUPLICATES wt_missing)
-  list(JOIN wt_missing " " wt_missing)
-  message(FATAL_ERROR "Wavetank needs packages that are not installed. On Debian 12, install them with:\n"
-                      "  sudo apt-get install ${wt_missing}\n"
-                      "On another distribution, install their equivalents.")
+  wt_install_command(command ${wt_missing})
+  message(FATAL_ERROR "Wavetank needs packages that are not installed. Install them, or their equivalents:\n  ${command}\n")
 endif()
 
 # The precompiled headers read these too, so all targets get the same folders.

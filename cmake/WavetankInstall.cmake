@@ -56,6 +56,15 @@ endfunction()
 # exported as wavetank::c, and a library for each former soname. The target <component>_libraries builds them all.
 function(wt_install_c_libraries target component)
   set(part COMPONENT ${component} ${ARGN})
+  if(NOT LINUX)  # Only ELF has filters, so wavetank::c is another name for the library.
+    add_library(${target}_c INTERFACE)
+    set_target_properties(${target}_c PROPERTIES EXPORT_NAME c)
+    target_link_libraries(${target}_c INTERFACE ${target})
+    if(WT_INSTALL)
+      install(TARGETS ${target}_c EXPORT ${component}Targets)
+    endif()
+    return()
+  endif()
   wt_c_filter(${target}_c ${target} ${ARGN})
   set_target_properties(${target}_c PROPERTIES OUTPUT_NAME wavetank-c EXPORT_NAME c SOVERSION 1)
   target_include_directories(${target}_c INTERFACE
@@ -99,9 +108,13 @@ function(wt_install_public target component)
     OUTPUT_NAME wavetank EXPORT_NAME wavetank
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}
     LINK_DEPENDS ${map})
+  if(LINUX)
+    target_link_options(${target} PRIVATE -Wl,--version-script=${map} -Wl,--exclude-libs,ALL)
+  elseif(APPLE)
+    target_link_options(${target} PRIVATE LINKER:-exported_symbols_list,${wavetank_SOURCE_DIR}/cmake/wavetank.exports)
+  endif()
   # --no-undefined is not for sanitizers, whose runtime lives in the program. A user's project may have any on.
-  target_link_options(${target} PRIVATE -Wl,--version-script=${map} -Wl,--exclude-libs,ALL)
-  if(PROJECT_IS_TOP_LEVEL AND NOT WT_SANITIZE)
+  if(LINUX AND PROJECT_IS_TOP_LEVEL AND NOT WT_SANITIZE)
     target_link_options(${target} PRIVATE -Wl,--no-undefined)
   endif()
   target_include_directories(${target} PUBLIC
@@ -114,7 +127,8 @@ function(wt_install_public target component)
 
   set(part COMPONENT ${component} ${ARGN})
   set(config ${wavetank_BINARY_DIR}/package/${component}/wavetankConfig)
-  install(TARGETS ${target} EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part})
+  install(TARGETS ${target} EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part}
+          ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part} RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} ${part})
   install(DIRECTORY ${wavetank_SOURCE_DIR}/include/wavetank DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${part}
           FILES_MATCHING PATTERN "*.h")
   wt_install_pkg_config(wavetank "${PROJECT_DESCRIPTION}" ${component} ${ARGN})

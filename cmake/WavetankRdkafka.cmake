@@ -47,7 +47,10 @@ endfunction()
 
 # Adds wavetank::rdkafka, and its portable build if libwavetank.so has one.
 function(wt_add_rdkafka)
-  if(NOT WT_RDKAFKA_INCLUDE)
+  if(NOT WT_LINUX_FEATURES)
+    message(STATUS "wavetank::rdkafka is left out: it needs Linux. The real librdkafka works with a wavetank::Cluster.")
+    return()
+  elseif(NOT WT_RDKAFKA_INCLUDE)
     message(STATUS "wavetank::rdkafka is left out: it needs librdkafka/rdkafka.h (Debian's librdkafka-dev)")
     return()
   endif()

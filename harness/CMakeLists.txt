@@ -15,17 +15,36 @@ if(EMSCRIPTEN)
   return()
 endif()
 
-# Beast and Protobuf's reflection would take a batch over its share of memory.
-set_source_files_properties(http/http_server.cc readers/http_reader.cc scenario/schema.cc
+# Asio, Beast and Protobuf's reflection would take a batch over its share of memory.
+set_source_files_properties(http/http_server.cc readers/http_reader.cc scenario/schema.cc system/asio_poller.cc
                             PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-wt_library(system FOLDERS system DEPS session_core cluster LINK Threads::Threads)
-wt_library(process FOLDERS faults readers services process DEPS system cluster)
-include(process/shim.cmake)
+# The folders that this system leaves out. tests/source keeps the others from including them.
+if(WT_LINUX_FEATURES)
+  set(left_out system/windows system/generic refusals)
+else()
+  set(left_out system/linux process process_api agent skip launch cli/linux)
+  if(WIN32)
+    list(APPEND left_out system/posix)
+  else()
+    list(APPEND left_out system/windows)
+  endif()
+endif()
+
+wt_library(system FOLDERS system EXCEPT ${left_out} DEPS session_core cluster
+           LINK Threads::Threads "$<$<PLATFORM_ID:Windows>:ws2_32>")
+target_compile_definitions(wt_system PRIVATE $<$<BOOL:${WT_LINUX_FEATURES}>:WT_LINUX_FEATURES>)
+wt_library(process FOLDERS faults readers services process EXCEPT ${left_out} DEPS system cluster)
+if(WT_LINUX_FEATURES)
+  include(process/shim.cmake)
+endif()
 
 wt_library(embed FOLDERS gateway config session traffic oracle search http api judge campaign agent process_api
-           DEPS process session_core cluster
-           LINK OpenSSL::SSL)
+                         refusals/library
+           EXCEPT ${left_out} DEPS process session_core cluster LINK OpenSSL::SSL)
+if(WIN32)
+  target_compile_definitions(wt_embed PRIVATE "WAVETANK_API=__declspec(dllexport)" "WT_API=__declspec(dllexport)")
+endif()
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 
 # Its objects and not its archive: what comes from archives is hidden (--exclude-libs).
@@ -36,23 +55,18 @@ wt_install_public(wavetank_shared wavetank)
 add_library(wavetank::wavetank ALIAS wavetank_shared)
 add_library(wavetank::c ALIAS wavetank_shared_c)
 if(wt_program_lacks)
-  list(JOIN wt_program_lacks " " packages)
+  wt_install_command(command ${wt_program_lacks})
   file(CONFIGURE OUTPUT no_program.c CONTENT
-       "#error wavetank::program needs these packages of Debian, or their equivalents: ${packages}\n")
+       "#error wavetank::program needs these packages, or their equivalents: ${command}\n")
   add_executable(wavetank_program EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/no_program.c)
   add_executable(wavetank::program ALIAS wavetank_program)
   wt_add_rdkafka()
   return()
 endif()
 
-wt_library(tools FOLDERS scenario fuzzer convert skip launch cli EXCEPT cli/program DEPS embed
+wt_library(tools FOLDERS scenario fuzzer convert skip launch cli refusals/program EXCEPT cli/program ${left_out} DEPS embed
            LINK CLI11::CLI11 protobuf::libprotobuf)
 include(scenario/schema.cmake)
-include(skip/preload.cmake)
-
-# Without optimisation it would be slower than malloc.
-add_library(wt_small_objects OBJECT cli/program/small_objects.cc)
-target_compile_options(wt_small_objects PRIVATE -O2)
 
 set(program wavetank)
 if(NOT WT_PROGRAM)  # The including project may have a target of that name.
@@ -62,15 +76,27 @@ add_executable(${program} cli/program/main.cc)
 add_executable(wavetank::program ALIAS ${program})
 set_target_properties(${program} PROPERTIES OUTPUT_NAME wavetank)
 wt_precompile(${program})
-target_link_libraries(${program} PRIVATE wt_tools wt_small_objects)
-# The library finds the program by this link, wherever the including project collects its libraries.
-if(NOT PROJECT_IS_TOP_LEVEL)
+target_link_libraries(${program} PRIVATE wt_tools)
+set(program_parts ${program} wt_tools)
+if(WT_LINUX_FEATURES)
+  include(skip/preload.cmake)
+  # Without optimisation it would be slower than malloc.
+  add_library(wt_small_objects OBJECT cli/program/small_objects.cc)
+  target_compile_options(wt_small_objects PRIVATE -O2)
+  target_link_libraries(${program} PRIVATE wt_small_objects)
+  list(APPEND program_parts wt_small_objects wt_preload wt_preload_image)
+elseif(WIN32)
+  target_sources(${program} PRIVATE system/windows/program.rc)
+  set_target_properties(${program} PROPERTIES ARCHIVE_OUTPUT_NAME wavetank-program)  # The other import library is the DLL's.
+endif()
+# The library finds the program by this link, wherever the including project collects its libraries. A DLL lies beside it.
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT WIN32)
   add_dependencies(${program} wavetank_shared)
   add_custom_command(TARGET ${program} POST_BUILD VERBATIM COMMAND ${CMAKE_COMMAND} -E create_symlink
                      $<TARGET_FILE:${program}> $<TARGET_FILE_DIR:wavetank_shared>/wavetank-program)
 endif()
 if(NOT WT_PROGRAM)
-  set_target_properties(${program} wt_tools wt_small_objects wt_preload wt_preload_image PROPERTIES EXCLUDE_FROM_ALL ON)
+  set_target_properties(${program_parts} PROPERTIES EXCLUDE_FROM_ALL ON)
   wt_add_rdkafka()
   return()
 endif()
@@ -80,7 +106,7 @@ wt_install_program(wavetank)
 find_package(Python3 COMPONENTS Interpreter QUIET)
 # They need the archives of all libraries. Debian has them, whereas conda-forge has none for RE2.
 cmake_path(REPLACE_FILENAME WT_RE2 libre2.a OUTPUT_VARIABLE re2_archive)
-if(Python3_FOUND AND EXISTS ${re2_archive} AND NOT WT_SANITIZE)
+if(WT_LINUX_FEATURES AND Python3_FOUND AND EXISTS ${re2_archive} AND NOT WT_SANITIZE)
   add_executable(wavetank_portable EXCLUDE_FROM_ALL cli/program/main.cc cli/program/portable/stand_ins.cc)
   wt_precompile(wavetank_portable)
   target_link_libraries(wavetank_portable PRIVATE wt_tools wt_small_objects)

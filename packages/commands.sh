@@ -20,10 +20,10 @@ build_module() {
   if ! command -v emcc >/dev/null; then
     conda_install "$tools" "emscripten=$version"
   fi
-  python3 -B cmake/wasm/sources.py "$sources" || die "could not get the sources of the module's libraries"
+  python3 -B cmake/vendored/sources.py "$sources" || die "could not get the sources of the module's libraries"
   step "configuring $folder"
   mkdir -p "$folder"
-  emcmake cmake -G Ninja -B "$folder" "-DWT_WASM_SOURCES=$sources" -DWT_PROGRAM=OFF -DWT_TESTS=OFF \
+  emcmake cmake -G Ninja -B "$folder" "-DWT_LIBRARY_SOURCES=$sources" -DWT_PROGRAM=OFF -DWT_TESTS=OFF \
     >"$folder/configure.log" 2>&1 || { cat "$folder/configure.log" >&2; die "cmake failed for the module; its output is above"; }
   compile "$folder" wavetank
 }

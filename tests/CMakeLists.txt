@@ -21,7 +21,10 @@ if(NOT WT_TESTS)
 endif()
 add_compile_options($<$<CONFIG:Release>:-Og>)  # What follows is no bench.
 
-pkg_check_modules(rdkafka IMPORTED_TARGET rdkafka)
+if(NOT CMAKE_CROSSCOMPILING)
+  find_package(PkgConfig REQUIRED)
+  pkg_check_modules(rdkafka IMPORTED_TARGET rdkafka)
+endif()
 
 add_library(wt_catch INTERFACE)
 if(TARGET Catch2::Catch2WithMain)
@@ -32,15 +35,46 @@ else()  # Catch2 2 has that library only as an option.
   target_link_libraries(wt_catch INTERFACE wt_catch_main)
 endif()
 
-wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
-wt_tests(unit TIMEOUT 900 FOLDERS ${WT_UNIT} DEPS tools echo LINK rapidcheck $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
+# The sources of tests/unit that this system leaves out.
+set(left_out "")
+if(NOT WT_LINUX_FEATURES)
+  list(APPEND left_out skip/ ".*_linux_test"
+       "search/(call_tap|campaign_oracle|false_passes|library|options|peer_traffic|resources|wire_tap)_test")
+endif()
+if(NOT LINUX)
+  list(APPEND left_out "cli/(program|workers)_test")  # They use /proc and seccomp.
+endif()
+if(WIN32)
+  list(APPEND left_out ".*_posix_test")
+endif()
+
+if(TARGET rapidcheck)
+  wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+else()
+  message(WARNING "The property tests are left out, because RapidCheck is not installed.")
+endif()
+wt_tests(unit TIMEOUT 900 FOLDERS ${WT_UNIT} EXCEPT ${left_out} DEPS tools echo
+         LINK $<TARGET_NAME_IF_EXISTS:rapidcheck> $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
+target_compile_definitions(unit_tests PRIVATE WT_HAS_LINUX_FEATURES=$<BOOL:${WT_LINUX_FEATURES}>)
+if(WT_LINUX_FEATURES AND TEST unit.gateway)
+  file(GLOB tags unit/gateway/*.cc)
+  list(TRANSFORM tags REPLACE "^.*/(.*)[.]cc$" "[#\\1]")
+  list(JOIN tags , tags)
+  wt_catch_test(unit.gateway.asio "unit;quick" 900 unit_tests --filenames-as-tags "${tags}")
+  set_tests_properties(unit.gateway.asio PROPERTIES ENVIRONMENT WT_POLLER=asio)
+endif()
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
-add_subdirectory(conformance)
+if(NOT WIN32)  # Its runner uses the sockets and processes of POSIX.
+  add_subdirectory(conformance)
+endif()
 add_subdirectory(scenario)
-if(NOT WT_ALL_TESTS)
+if(WIN32 AND WT_LIBRARY_SOURCES)
+  add_subdirectory(wine)
+endif()
+if(NOT WT_ALL_TESTS OR NOT WT_LINUX_FEATURES)
   return()
 endif()
 
@@ -52,7 +86,7 @@ wt_tier(fuzz)
 # Every other folder with a CMakeLists.txt follows. The first two have programs that others use.
 file(GLOB folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt search/*/CMakeLists.txt)
 list(TRANSFORM folders REPLACE "/CMakeLists.txt" "")
-list(REMOVE_ITEM folders conformance scenario search/process rdkafka)
+list(REMOVE_ITEM folders conformance scenario search/process rdkafka wine)
 foreach(folder search/process rdkafka ${folders})
   add_subdirectory(${folder})
 endforeach()

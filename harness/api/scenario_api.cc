@@ -1,22 +1,16 @@
 // Runs scenario files through the program (include/wavetank/scenario.h).
-#include <absl/cleanup/cleanup.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
-#include <dlfcn.h>
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
 
 #include "harness/journal/json_access.h"
+#include "harness/system/child.h"
+#include "harness/system/environment.h"
 #include "harness/system/kept_recordings.h"
+#include "harness/system/this_process.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -28,53 +22,22 @@ inline namespace v1 {
 namespace {
 
 std::string scenario_program() {
-  if (const char* const named = std::getenv("WAVETANK_PROGRAM"); named != nullptr && *named != '\0')
-    return named;
-  Dl_info library{};
-  if (::dladdr(reinterpret_cast<void*>(&scenario_program), &library) == 0) return "wavetank";
-  // These are its places in a project's build folder, beside lib/, and beside a folder such as
-  // lib/x86_64-linux-gnu/.
-  for (const char* const place : {"wavetank-program", "../bin/wavetank", "../../bin/wavetank"}) {
-    const std::filesystem::path program = std::filesystem::path(library.dli_fname).parent_path() / place;
-    if (::access(program.c_str(), X_OK) == 0) return program.string();
-  }
-  return "wavetank";
+  const std::string named = wt::harness::environment_variable("WAVETANK_PROGRAM");
+  return named.empty() ? wt::harness::program_of_library().value_or("wavetank") : named;
 }
 
 // Returns all that `wavetank run` prints.
 std::string output_of_run(std::vector<std::string> words) {
   words.insert(words.begin(), {scenario_program(), "run"});
-  std::vector<char*> arguments(words.size() + 1);
-  std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    throw Error(ErrorCode::stopped, "Cannot create a pipe: " + std::generic_category().message(errno) + ".");
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
-  pid_t child = 0;
-  const int error = ::posix_spawnp(&child, arguments[0], &actions, nullptr, arguments.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::close(ends[1]);
-  const absl::Cleanup reap = [&] {
-    ::close(ends[0]);
-    while (error == 0 && ::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
-    }
-  };
-  if (error != 0) {
-    throw Error(ErrorCode::not_found,
-                absl::StrCat("Scenarios need the program '", words[0],
-                             "', which cannot start: ", std::generic_category().message(error),
-                             ". Install it on PATH, or name it in WAVETANK_PROGRAM. In CMake, "
-                             "add_dependencies(YOUR_TESTS wavetank::program) builds it."));
-  }
-  std::string output;
-  for (std::array<char, 4096> part{};;) {
-    const ssize_t count = ::read(ends[0], part.data(), part.size());
-    if (count == 0 || (count < 0 && errno != EINTR)) return output;
-    if (count > 0) output.append(part.data(), static_cast<std::size_t>(count));
-  }
+  wt::StatusOr<std::string> output = wt::harness::output_of_command(words);
+  if (output.ok()) return *std::move(output);
+  const std::string reason(wt::message_of(output.status()));
+  if (output.status().code() != wt::StatusCode::kNotFound)
+    throw Error(ErrorCode::stopped, "Cannot create a pipe: " + reason + ".");
+  throw Error(ErrorCode::not_found,
+              absl::StrCat("Scenarios need the program '", words[0], "', which cannot start: ", reason,
+                           ". Install it on PATH, or name it in WAVETANK_PROGRAM. In CMake, "
+                           "add_dependencies(YOUR_TESTS wavetank::program) builds it."));
 }
 
 // A scenario is deterministic, so only one that has failed is run with a timeline and a recording.
@@ -139,7 +102,7 @@ std::vector<std::string> detail::scenario_files(const std::string& folder) {
   std::error_code error;
   const std::filesystem::recursive_directory_iterator end;
   for (std::filesystem::recursive_directory_iterator at(folder, error); at != end; at.increment(error)) {
-    if (at->path().extension() == ".textproto") paths.push_back(at->path().string());
+    if (at->path().extension() == ".textproto") paths.push_back(at->path().generic_string());
   }
   if (error || paths.empty()) paths.push_back(folder);
   std::stable_sort(paths.begin(), paths.end());

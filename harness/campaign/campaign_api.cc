@@ -14,6 +14,7 @@
 #include "harness/search/console.h"
 #include "harness/search/outage_stage.h"
 #include "harness/system/kept_recordings.h"
+#include "harness/system/worker_pool.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -88,7 +89,9 @@ class CampaignCall {
     add_outage_stage(baseline_run, state);
     settings_.random_lists = campaign_.pairs;
     settings_.repeats = has_processes ? 1 : 0;
-    settings_.jobs = static_cast<std::size_t>(campaign_.jobs);
+    const bool can_fork = wt::harness::WorkerPool::is_available();
+    if (campaign_.jobs > 1 && !can_fork) warn("Campaign::jobs has no effect on Windows, which cannot fork.");
+    settings_.jobs = can_fork ? static_cast<std::size_t>(campaign_.jobs) : 1;
     settings_.time_ns = campaign_.time.count();
     if (campaign_.print_progress) {
       settings_.tell = [has_processes, console = search::Console(false)](const std::string& text,

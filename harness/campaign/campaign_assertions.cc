@@ -1,7 +1,6 @@
 #include "harness/campaign/campaign_assertions.h"
 
 #include <absl/cleanup/cleanup.h>
-#include <sys/mman.h>
 
 #include <algorithm>
 #include <array>
@@ -11,6 +10,7 @@
 #include <utility>
 
 #include "harness/campaign/campaign_run.h"
+#include "harness/system/memory.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -39,8 +39,8 @@ void leave_uncounted(const detail::Assertion& assertion) {
 }
 
 void* map_for_forks(std::size_t bytes) {
-  void* const memory = ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (memory == MAP_FAILED) throw std::bad_alloc();
+  void* const memory = wt::harness::map_for_workers(bytes);
+  if (memory == nullptr) throw std::bad_alloc();
   return memory;
 }
 
@@ -97,7 +97,7 @@ JobAssertions::JobAssertions()
 
 JobAssertions::~JobAssertions() {
   job_assertions = outer_;
-  ::munmap(shared_, sizeof(Shared));
+  wt::harness::unmap_for_workers(shared_, sizeof(Shared));
 }
 
 void JobAssertions::note(const detail::Assertion& assertion) {

@@ -14,9 +14,9 @@ std::shared_ptr<SharedProcesses> SharedProcesses::borrow(const Campaign& campaig
   static std::mutex mutex;
   const std::lock_guard<std::mutex> lock(mutex);
   // A forked child must neither use nor end the processes of its parent.
-  if (campaign.processes == nullptr || campaign.processes->owner_ != ::getpid()) {
+  if (campaign.processes == nullptr || campaign.processes->owner_ != wt::harness::process_id()) {
     campaign.processes.reset(new SharedProcesses, [](SharedProcesses* shared) {
-      if (shared->owner_ == ::getpid()) delete shared;
+      if (shared->owner_ == wt::harness::process_id()) delete shared;
     });
   }
   const TimePoint date = campaign.cluster.date.value_or(campaign.date);
@@ -33,7 +33,7 @@ std::shared_ptr<SharedProcesses> SharedProcesses::borrow(const Campaign& campaig
 }
 
 std::unique_ptr<RunProcesses::Cache>& SharedProcesses::snapshots() {
-  return snapshots_[::getpid()];
+  return snapshots_[wt::harness::process_id()];
 }
 
 void SharedProcesses::clear_snapshots() {

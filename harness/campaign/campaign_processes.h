@@ -8,10 +8,10 @@
 #include <set>
 #include <string>
 
-#include <unistd.h>
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_processes.h"
 #include "harness/campaign/run_tally.h"
+#include "harness/system/this_process.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -49,8 +49,8 @@ class SharedProcesses {
 
  private:
   std::atomic<bool> is_borrowed_ = false;
-  const pid_t owner_ = ::getpid();
-  std::map<pid_t, std::unique_ptr<RunProcesses::Cache>> snapshots_;
+  const int owner_ = wt::harness::process_id();
+  std::map<int, std::unique_ptr<RunProcesses::Cache>> snapshots_;
   std::string debugged_;
   int debugged_number_ = 0;
 };

@@ -81,8 +81,8 @@ void RunImpl::note_assertion(const detail::Assertion& assertion) {
   assertion_ = assertion;
   const std::string text =
       absl::StrJoin(absl::StrSplit(assertion.text, '\n', absl::SkipWhitespace()), "\n  ");
-  note_failure(absl::StrCat("assertion at ", assertion.file.substr(assertion.file.rfind('/') + 1), ":",
-                            assertion.line),
+  note_failure(absl::StrCat("assertion at ", assertion.file.substr(assertion.file.find_last_of("/\\") + 1),
+                            ":", assertion.line),
                absl::StrCat(assertion.file, ":", assertion.line, ": ", text));
 }
 

@@ -1,7 +1,5 @@
 #include "harness/cli/arguments.h"
 
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
 #include <charconv>
 #include <optional>
@@ -14,6 +12,7 @@
 #include "harness/config/config_file.h"
 #include "harness/config/image_settings.h"
 #include "harness/config/named_options.h"
+#include "harness/system/environment.h"
 #include "sim/broker/settings.h"
 #include "sim/config/rows.h"
 #include "sim/formats/token/token.h"
@@ -382,8 +381,7 @@ Status take_feature(const std::string& text, cluster::ClusterOptions& options) {
 
 Variables own_environment() {
   Variables variables;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-    const std::string text = *entry;
+  for (const std::string& text : environment_with({})) {
     const std::size_t equals = text.find('=');
     if (equals != std::string::npos) variables[text.substr(0, equals)] = text.substr(equals + 1);
   }

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/skip/peers.h"
+namespace wt::harness::skip {
+struct Exemptions;
+}
 
 namespace CLI {
 class App;

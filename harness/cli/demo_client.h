@@ -26,7 +26,6 @@ class KafkaSocket {
 
  private:
   explicit KafkaSocket(int descriptor) : descriptor_(descriptor) {}
-  bool send_all(std::span<const std::uint8_t> bytes);
   bool receive_all(std::uint8_t* into, std::size_t size_bytes);
 
   int descriptor_;

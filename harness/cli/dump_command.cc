@@ -1,10 +1,6 @@
 // `wavetank dump`
-#include <netdb.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <array>
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -12,6 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/serve_data.h"
+#include "harness/system/files.h"
+#include "harness/system/sockets.h"
 #include "harness/timeline/text.h"
 #include "sim/formats/text/utf8.h"
 
@@ -21,7 +19,7 @@ namespace {
 namespace json = cluster::json;
 
 // A cluster gives up a command after 30 seconds and then responds.
-constexpr timeval kResponseLimit{120, 0};
+constexpr int kResponseLimit_ms = 120'000;
 constexpr std::size_t kMaxResponse_bytes = std::size_t{1} << 30;
 
 struct ControlAddress {
@@ -40,34 +38,16 @@ std::optional<ControlAddress> control_address(std::string_view url) {
   return ControlAddress{std::string(url.substr(0, colon)), std::string(port)};
 }
 
-StatusOr<int> connect_to(const ControlAddress& address) {
-  addrinfo hints{};
-  hints.ai_family = AF_INET;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int error = ::getaddrinfo(address.host.c_str(), address.port.c_str(), &hints, &found); error != 0)
-    return make_status(StatusCode::kUnavailable, ::gai_strerror(error));
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> peer(found, &::freeaddrinfo);
-  const int descriptor = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (descriptor < 0) return make_status(StatusCode::kUnavailable, std::strerror(errno));
-  ::setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &kResponseLimit, sizeof kResponseLimit);
-  ::setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &kResponseLimit, sizeof kResponseLimit);
-  if (::connect(descriptor, peer->ai_addr, peer->ai_addrlen) == 0) return descriptor;
-  const int error = errno;
-  ::close(descriptor);
-  return make_status(StatusCode::kUnavailable, std::strerror(error));
-}
-
 // Returns the body of the response, which ends where the server closes the connection.
 StatusOr<std::string> exchange_with(int descriptor, const std::string& request) {
-  if (::send(descriptor, request.data(), request.size(), MSG_NOSIGNAL) != std::ssize(request))
+  if (!send_whole(descriptor, request))
     return make_status(StatusCode::kUnavailable, "the request could not be sent");
   std::string response;
-  std::array<char, 65'536> buffer{};
-  for (ssize_t count = 1; count != 0 && response.size() < kMaxResponse_bytes;) {
-    count = ::recv(descriptor, buffer.data(), buffer.size(), 0);
-    if (count < 0 && errno != EINTR) return make_status(StatusCode::kUnavailable, std::strerror(errno));
-    if (count > 0) response.append(buffer.data(), static_cast<std::size_t>(count));
+  std::array<std::uint8_t, 65'536> buffer{};
+  for (std::ptrdiff_t count = 1; count != 0 && response.size() < kMaxResponse_bytes;) {
+    count = receive_some(descriptor, buffer);
+    if (count < 0) return make_status(StatusCode::kUnavailable, "the connection broke or timed out");
+    response.append(reinterpret_cast<const char*>(buffer.data()), static_cast<std::size_t>(count));
   }
   const std::size_t head_end = response.find("\r\n\r\n");
   if (!response.starts_with("HTTP/") || head_end == std::string::npos)
@@ -82,7 +62,7 @@ std::string execute_over_http(const ControlAddress& address, const std::string& 
   fields.erase("do");
   const std::string body = json::serialize(fields);
   const std::string host = address.host + ":" + address.port;
-  const StatusOr<int> descriptor = connect_to(address);
+  const StatusOr<int> descriptor = connect_socket(address.host, address.port, kResponseLimit_ms);
   StatusOr<std::string> response =
       descriptor.ok()
           ? exchange_with(*descriptor,
@@ -91,7 +71,7 @@ std::string execute_over_http(const ControlAddress& address, const std::string& 
                                        "Content-Length: ",
                                        body.size(), "\r\n\r\n", body))
           : descriptor.status();
-  if (descriptor.ok()) ::close(*descriptor);
+  if (descriptor.ok()) close_socket(*descriptor);
   if (response.ok()) return *std::move(response);
   return cluster::error_answer("stopped", "There is no control API at " + printable(host) + ": " +
                                               std::string(message_of(response.status())) + ".");
@@ -125,7 +105,7 @@ int dump(const DumpArguments& arguments) {
   };
   json::object last_page;
   if (arguments.out.empty() || arguments.out == "-") {
-    last_page = write_dump(STDOUT_FILENO, "standard output", request, execute, progress_of("dumping"));
+    last_page = write_dump(kStandardOutput, "standard output", request, execute, progress_of("dumping"));
   } else {
     const StatusOr<std::unique_ptr<DumpFile>> file = DumpFile::open(arguments.out);
     if (!file.ok()) return fail_dump(message_of(file.status()), kExitDamaged);

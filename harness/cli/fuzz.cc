@@ -1,6 +1,4 @@
 // `wavetank fuzz`
-#include <signal.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -17,6 +15,8 @@
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
 #include "harness/simulation/check_names.h"
+#include "harness/system/this_process.h"
+#include "harness/system/worker_pool.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
@@ -36,8 +36,8 @@ volatile std::sig_atomic_t asked_to_end = 0;  // the signal that did
 // The first signal ends the search, and what was found is told; the second one ends the program at once.
 void take_signal(int number) {
   asked_to_end = number;
-  ::signal(SIGINT, SIG_DFL);
-  ::signal(SIGTERM, SIG_DFL);
+  std::signal(SIGINT, SIG_DFL);
+  std::signal(SIGTERM, SIG_DFL);
 }
 
 // How long the search may take, and what it finds made small: that ends when it has taken as long again, and
@@ -92,7 +92,7 @@ class ProgressLine {
   steady_clock::time_point start_ = steady_clock::now();
   double shown_s_ = 0;
   bool told_last_ = false;
-  bool terminal_ = ::isatty(2) == 1;
+  bool terminal_ = is_error_output_terminal();
 };
 
 const char* name_of(Kind kind) {
@@ -400,8 +400,8 @@ void print_probes(std::size_t probes, const std::vector<std::string>& unreached)
 }
 
 int fuzz(const FuzzArguments& arguments) {
-  ::signal(SIGINT, take_signal);
-  ::signal(SIGTERM, take_signal);
+  std::signal(SIGINT, take_signal);
+  std::signal(SIGTERM, take_signal);
   StatusOr<scenario::Scenario> workload = workload_of(arguments);
   if (!workload.ok()) {
     std::fprintf(stderr, "%s:%s\n", printable(arguments.workload).c_str(),
@@ -419,6 +419,11 @@ int fuzz(const FuzzArguments& arguments) {
   options.count = runs.count;
   options.jobs = arguments.jobs > 0 ? arguments.jobs
                                     : static_cast<int>(std::max(1U, std::thread::hardware_concurrency()));
+  if (arguments.jobs > 1 && !WorkerPool::is_available())
+    std::fputs(
+        "wavetank: warning: --jobs has no effect on Windows, which cannot fork. Run each --shard side by "
+        "side.\n",
+        stderr);
   options.twice_every = arguments.twice_every;
   ProgressLine progress(options.count, patience);
   options.on_progress = [&](const fuzzer::Progress& now) {

@@ -1,10 +1,6 @@
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include "harness/cli/demo_client.h"
+#include "harness/system/ip_address.h"
+#include "harness/system/sockets.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -15,51 +11,26 @@ Status unavailable(const std::string& message) {
   return make_status(StatusCode::kUnavailable, message);
 }
 
-void set_limits(int descriptor, int limit_ms) {
-  const timeval limit{limit_ms / 1000, (limit_ms % 1000) * 1000};
-  setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-  setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-  const int on = 1;
-  setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-}
-
 }  // namespace
 
 StatusOr<std::unique_ptr<KafkaSocket>> KafkaSocket::connect(const std::string& address, int answer_limit_ms) {
   const std::size_t colon = address.rfind(':');
-  sockaddr_in peer{};
-  peer.sin_family = AF_INET;
-  if (colon == std::string::npos ||
-      inet_pton(AF_INET, address.substr(0, colon).c_str(), &peer.sin_addr) != 1) {
+  if (colon == std::string::npos || !is_ipv4_address(address.substr(0, colon))) {
     return make_status(StatusCode::kInvalidArgument, "'" + address + "' is no address.");
   }
-  peer.sin_port = htons(static_cast<std::uint16_t>(std::strtoul(address.c_str() + colon + 1, nullptr, 10)));
-  const int descriptor = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (descriptor < 0) return unavailable("There is no socket left.");
-  std::unique_ptr<KafkaSocket> socket(new KafkaSocket(descriptor));
-  set_limits(descriptor, answer_limit_ms);
-  if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&peer), sizeof peer) != 0) {
-    return unavailable(address + " refuses the connection.");
-  }
-  return socket;
+  const StatusOr<int> socket =
+      connect_socket(address.substr(0, colon), address.substr(colon + 1), answer_limit_ms);
+  if (!socket.ok()) return unavailable(address + " refuses the connection.");
+  return std::unique_ptr<KafkaSocket>(new KafkaSocket(*socket));
 }
 
 KafkaSocket::~KafkaSocket() {
-  ::close(descriptor_);
-}
-
-bool KafkaSocket::send_all(std::span<const std::uint8_t> bytes) {
-  while (!bytes.empty()) {
-    const ssize_t sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent <= 0) return false;
-    bytes = bytes.subspan(static_cast<std::size_t>(sent));
-  }
-  return true;
+  close_socket(descriptor_);
 }
 
 bool KafkaSocket::receive_all(std::uint8_t* into, std::size_t size_bytes) {
   while (size_bytes > 0) {
-    const ssize_t got = ::recv(descriptor_, into, size_bytes, 0);
+    const std::ptrdiff_t got = receive_some(descriptor_, {into, size_bytes});
     if (got <= 0) return false;
     into += got;
     size_bytes -= static_cast<std::size_t>(got);
@@ -68,7 +39,8 @@ bool KafkaSocket::receive_all(std::uint8_t* into, std::size_t size_bytes) {
 }
 
 StatusOr<Slice> KafkaSocket::exchange(const SliceList& request) {
-  if (!send_all(flatten(request).bytes())) return unavailable("The connection broke while sending.");
+  if (!send_whole(descriptor_, flatten(request).text()))
+    return unavailable("The connection broke while sending.");
   std::uint8_t prefix[4];
   if (!receive_all(prefix, sizeof prefix)) return unavailable("The connection broke before the answer.");
   std::uint32_t size_bytes = 0;

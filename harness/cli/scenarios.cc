@@ -1,9 +1,6 @@
 // `wavetank run`, `wavetank explain` and `wavetank fmt`
-#include <signal.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -14,10 +11,11 @@
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
 #include "harness/journal/text_file.h"
-#include "harness/launch/child.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
 #include "harness/simulation/check_names.h"
+#include "harness/system/child.h"
+#include "harness/system/signals.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
@@ -80,7 +78,8 @@ bool replace_file(const std::string& path, const std::string& text) {
   if (!std::ofstream(file, std::ios::app)) return false;  // it may not be written
   const std::filesystem::path next = file.string() + ".new";
   std::ofstream out(next, std::ios::binary | std::ios::trunc);
-  out << text << std::flush;
+  out << text;
+  out.close();
   if (out) std::filesystem::permissions(next, std::filesystem::status(file).permissions(), problem);
   if (out && !problem) std::filesystem::rename(next, file, problem);
   if (out && !problem) return true;
@@ -205,14 +204,6 @@ int run_file(const RunArguments& arguments, const File& file) {
   return again.ok() ? code : failed(again.status(), std::max(code, kExitDamaged));
 }
 
-std::atomic<int> command_under_way = 0;
-
-// The command does not outlive the program.
-void end_with_command(int signal_number) {
-  if (const int target = command_under_way.load(); target != 0) ::kill(target, SIGTERM);
-  ::_exit(128 + signal_number);
-}
-
 // One file, once, with clients from outside. Their command's exit code counts when the story goes well.
 int run_behind_sockets(const RunArguments& arguments, const File& file) {
   const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
@@ -220,9 +211,8 @@ int run_behind_sockets(const RunArguments& arguments, const File& file) {
     complain_about(file, parsed.status());
     return kExitDamaged;
   }
-  signal(SIGPIPE, SIG_IGN);
-  signal(SIGTERM, end_with_command);
-  signal(SIGINT, end_with_command);
+  ignore_broken_pipes();
+  Child::end_all_on_signal();
   clients::History history;
   SessionOptions options;
   options.cluster = parsed->options;
@@ -238,12 +228,11 @@ int run_behind_sockets(const RunArguments& arguments, const File& file) {
   if (!control.ok()) return failed(control.status(), kExitMissed);
   const std::string url = (*control)->url();
 
-  std::optional<StatusOr<launch::Child>> child;
+  std::optional<StatusOr<Child>> child;
   scenario::Outsiders outsiders;
   outsiders.let_in = [&] {
     if (!arguments.command.empty()) {
-      child = launch::Child::start(arguments.command, addresses_as_variables(**session, url));
-      if (child->ok()) command_under_way.store((*child)->target());
+      child = Child::start(arguments.command, addresses_as_variables(**session, url));
     } else {
       std::printf("%s\n", ready_line(**session, url).c_str());
       std::fflush(stdout);

@@ -1,18 +1,13 @@
 // `wavetank serve`
-#include <fcntl.h>
-#include <malloc.h>
-#include <signal.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <atomic>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <optional>
+#include <thread>
 
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
@@ -21,36 +16,21 @@
 #include "harness/cli/serve_resume.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
-#include "harness/launch/child.h"
 #include "harness/session/agent.h"
+#include "harness/system/child.h"
+#include "harness/system/memory.h"
 #include "harness/system/shared_clock.h"
+#include "harness/system/signals.h"
+#include "harness/system/this_process.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
 
-// A fixture reads the ready line from a pipe or a socket. A terminal or a log file gets no password.
-bool is_output_private() {
-  struct stat output = {};
-  return ::fstat(STDOUT_FILENO, &output) == 0 && (S_ISFIFO(output.st_mode) || S_ISSOCK(output.st_mode));
-}
-
-sigset_t ending_signals() {
-  sigset_t signals;
-  sigemptyset(&signals);
-  sigaddset(&signals, SIGTERM);
-  sigaddset(&signals, SIGINT);
-  // Closing the terminal must not cost the data of --data. Under nohup the signal stays ignored.
-  struct sigaction hangup = {};
-  if (::sigaction(SIGHUP, nullptr, &hangup) == 0 && hangup.sa_handler != SIG_IGN) sigaddset(&signals, SIGHUP);
-  return signals;
-}
-
-// Returns the signal that has come, or -1.
-int wait_a_moment(const sigset_t& signals) {
+// Returns whether the program is asked to end.
+bool wait_a_moment() {
   const RealTimeWaits real_time;
-  const timespec a_moment{0, 200'000'000};
-  return sigtimedwait(&signals, nullptr, &a_moment);
+  return await_ending_signal(std::chrono::milliseconds(200));
 }
 
 // No client knows the cluster yet, or none will be served any more, so a frozen clock may move.
@@ -69,7 +49,7 @@ void save_for_a_while(ServedData& data) {
   constexpr int kMostSteps = 1000;
   for (int step = 0; step < kMostSteps && data.save_changes(); ++step) {
     const RealTimeWaits real_time;
-    ::usleep(500);
+    std::this_thread::sleep_for(std::chrono::microseconds(500));
   }
 }
 
@@ -80,33 +60,17 @@ Status resume_session(Session& session, Resumption resumption) {
   return called.ok() ? resumed : called;
 }
 
-// glibc grows the heap of every thread but the first by one page at a time, which costs the simulation's
-// thread a system call for every few records that it keeps.
-void share_one_heap() {
-#ifdef M_ARENA_MAX
-  ::mallopt(M_ARENA_MAX, 1);
-#endif
-}
-
-// Each connection takes a descriptor, and the usual limit of 1,024 is there for programs that cannot count
-// further.
-void raise_descriptor_limit() {
-  constexpr rlim_t kMost = 1 << 20;
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = std::max(limit.rlim_cur, std::min(limit.rlim_max, kMost));
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
-
 // Whole or not at all, so that whoever waits for the file never reads half of it.
 bool write_ready_file(const std::string& path, const std::string& line) {
   const std::string scratch = path + ".new";
   {
-    std::ofstream file(scratch, std::ios::trunc);
+    std::ofstream file(scratch, std::ios::binary | std::ios::trunc);
     file << line << "\n";
     if (!file.flush()) return false;
   }
-  return std::rename(scratch.c_str(), path.c_str()) == 0;
+  std::error_code error;
+  std::filesystem::rename(scratch, path, error);
+  return !error;
 }
 
 // Looks now and then whether there is something to tell, without ever waiting for the cluster: it may be in
@@ -155,20 +119,15 @@ class Lookout {
 }  // namespace
 
 void block_signals() {
-  sigset_t signals = ending_signals();
-  sigaddset(&signals, SIGCHLD);
-  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  signal(SIGPIPE, SIG_IGN);
+  hold_ending_signals();
+  ignore_broken_pipes();
 }
 
 bool wait_for_end(Session& session, const std::function<bool()>& over,
                   const std::function<void()>& before_stop) {
-  sigset_t signals = ending_signals();
-  sigaddset(&signals, SIGCHLD);  // a command has ended: nobody waits for the next look
   Lookout lookout(session);
   for (;;) {
-    const int got = wait_a_moment(signals);
-    if ((got > 0 && got != SIGCHLD) || (over != nullptr && over())) break;
+    if (wait_a_moment() || (over != nullptr && over())) break;
     lookout.look();  // and goes on after a finding, so that it can be looked at
   }
   if (before_stop != nullptr) before_stop();
@@ -195,10 +154,8 @@ int serve(const ServeArguments& arguments) {
             restart_on_clock(arguments.skip, arguments.words, arguments.exit_with_parent))
       return *code;
   }
-  const int parent = arguments.exit_with_parent ? ::getppid() : 0;
   block_signals();
-  // The parent's end must wake wait_for_end() at once, because a shared clock would jump past its next look.
-  if (parent != 0) ::prctl(PR_SET_PDEATHSIG, SIGCHLD);
+  const std::function<bool()> has_parent_ended = arguments.exit_with_parent ? watch_parent() : nullptr;
   raise_descriptor_limit();
   share_one_heap();
   SessionOptions options = arguments.session;
@@ -241,25 +198,25 @@ int serve(const ServeArguments& arguments) {
   if (!arguments.ready_file.empty() && !write_ready_file(arguments.ready_file, line)) {
     return complain("Cannot write the file '" + arguments.ready_file + "'.");
   }
-  std::optional<launch::Child> child;
+  std::optional<Child> child;
   bool is_unread = false;
   if (arguments.command.empty()) {
     const cluster::SecurityOptions& security = session.options().cluster.security;
-    const bool tells_login = arguments.exit_with_parent && is_output_private();
+    // A fixture reads the ready line from a pipe or a socket. A terminal or a log file gets no password.
+    const bool tells_login = arguments.exit_with_parent && is_output_piped();
     std::printf("%s\n", (tells_login ? with_login(line, security) : line).c_str());
     is_unread = std::fflush(stdout) != 0 && errno == EPIPE;
   } else {
     // Standard output is the command's.
-    StatusOr<launch::Child> begun =
-        launch::Child::start(arguments.command, addresses_as_variables(session, url));
+    StatusOr<Child> begun = Child::start(arguments.command, addresses_as_variables(session, url));
     if (!begun.ok()) return complain(message_of(begun.status()), kExitNoCommand);
     child = *begun;
   }
-  const auto over = [&child, &follower, &arguments, &data, parent, is_unread] {
+  const auto over = [&child, &follower, &arguments, &data, &has_parent_ended, is_unread] {
     save_for_a_while(*data);
     if (arguments.follow) follower.look();
     // A parent that has ended before this process noted it shows only by not reading the ready line.
-    return (parent != 0 && (is_unread || ::getppid() != parent)) || (child && child->exit_code());
+    return (has_parent_ended && (is_unread || has_parent_ended())) || (child && child->exit_code());
   };
   Status saved;
   const bool fine = wait_for_end(session, over, [&] {

@@ -1,7 +1,5 @@
 #include "harness/cli/serve_data.h"
 
-#include <signal.h>
-
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -12,6 +10,7 @@
 #include "absl/strings/strip.h"
 #include "harness/core/session_core.h"
 #include "harness/journal/json_access.h"
+#include "harness/system/signals.h"
 #include "harness/timeline/text.h"
 #include "sim/broker/settings.h"
 #include "sim/cluster/dump/seeds.h"
@@ -97,9 +96,7 @@ TransferProgress progress_of(const std::string& activity) {
       std::fprintf(stderr, "wavetank: %s: %llu MiB\n", printable(activity).c_str(),
                    static_cast<unsigned long long>(bytes >> 20));
     }
-    sigset_t pending;
-    return ::sigpending(&pending) != 0 ||
-           (sigismember(&pending, SIGINT) == 0 && sigismember(&pending, SIGTERM) == 0);
+    return !is_interrupted_by_signal();
   };
 }
 

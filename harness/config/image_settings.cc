@@ -1,6 +1,7 @@
 #include "harness/config/image_settings.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <utility>
 #include <vector>
@@ -79,7 +80,7 @@ Status apply_mounted_file(SessionOptions& options, Image image, const Variables&
                              : std::vector<std::string>{"/mnt/shared/config/server.properties",
                                                         "/bitnami/kafka/config/server.properties"};
   for (const std::string& path : paths) {
-    if (std::ifstream(path).is_open()) return apply_config_file(options, path);
+    if (std::ifstream(std::filesystem::path(path)).is_open()) return apply_config_file(options, path);
   }
   return ok_status();
 }

@@ -1,6 +1,7 @@
 #include "harness/config/kafka_image.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <utility>
@@ -35,7 +36,7 @@ std::string config_of_variable(const std::string& variable) {
 }
 
 std::optional<std::string> read_mounted_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
+  std::ifstream file(std::filesystem::path(path), std::ios::binary);
   std::string text(std::size_t{1} << 20U, '\0');
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!file.eof()) return std::nullopt;
@@ -233,7 +234,7 @@ class KafkaImage {
     if (!value("KAFKA_SSL_KEYSTORE_LOCATION").empty() || !value("KAFKA_SSL_KEYSTORE_KEY").empty()) return;
     const auto path = [](const std::string& name) {
       const std::string mounted = "/bitnami/kafka/config/certs/kafka." + name;
-      return std::ifstream(mounted).is_open() ? mounted : "/opt" + mounted;
+      return std::ifstream(std::filesystem::path(mounted)).is_open() ? mounted : "/opt" + mounted;
     };
     const bool is_pem = absl::AsciiStrToUpper(take("KAFKA_TLS_TYPE")) == "PEM";
     const std::string password = take("KAFKA_CERTIFICATE_PASSWORD");

@@ -2,16 +2,17 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
+#include <chrono>
+#include <cstdio>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "sim/cluster/option_table.h"
 
 namespace wt::harness {
 namespace {
 
 constexpr std::int64_t kTwoCenturies_s = std::int64_t{200} * 365 * 86'400;
-constexpr const char* kDateAndTime = "%Y-%m-%dT%H:%M:%SZ";
 
 // Ports and other configs are derived from these before the first config is read.
 constexpr auto kEarlyOptions = std::to_array<std::string_view>(
@@ -19,6 +20,19 @@ constexpr auto kEarlyOptions = std::to_array<std::string_view>(
 
 Status refused_option(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
+}
+
+// Returns 0 for a text that is no date.
+std::int64_t seconds_of_date(std::string text) {
+  if (text.size() <= 10) text += "T00:00:00Z";
+  int year = 0, length = 0;
+  unsigned month = 0, day = 0, hour = 0, minute = 0, second = 0;
+  std::sscanf(text.c_str(), "%4d-%2u-%2uT%2u:%2u:%2uZ%n", &year, &month, &day, &hour, &minute, &second,
+              &length);
+  const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
+  if (length != std::ssize(text) || !date.ok() || hour > 23 || minute > 59 || second > 61) return 0;
+  return std::chrono::sys_seconds(std::chrono::sys_days(date)).time_since_epoch().count() +
+         (hour * 60 + minute) * 60 + second;
 }
 
 }  // namespace
@@ -33,21 +47,21 @@ Status set_schema_rules(cluster::ClusterOptions& options, std::string_view name)
 }
 
 StatusOr<TimeNs> parse_date(const std::string& text) {
-  std::tm given{};
-  const char* const rest = ::strptime(text.c_str(), text.size() > 10 ? kDateAndTime : "%Y-%m-%d", &given);
-  std::tm normalised = given;
-  const std::int64_t seconds = rest == nullptr || *rest != '\0' ? 0 : ::timegm(&normalised);
-  if (seconds > 0 && seconds < kTwoCenturies_s && normalised.tm_mday == given.tm_mday)
-    return seconds * kSecond_ns;
+  const std::int64_t seconds = seconds_of_date(text);
+  if (seconds > 0 && seconds < kTwoCenturies_s) return seconds * kSecond_ns;
   return refused_option("'" + text +
                         "' is not a date such as 2026-05-01 or 2026-05-01T12:00:00Z, from 1971 to 2168");
 }
 
 std::string date_text(TimeNs date_ns) {
-  const std::time_t seconds = date_ns / kSecond_ns;
-  std::tm parts{};
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), kDateAndTime, ::gmtime_r(&seconds, &parts))};
+  const std::chrono::sys_seconds time(std::chrono::seconds(date_ns / kSecond_ns));
+  const std::chrono::sys_days midnight = std::chrono::floor<std::chrono::days>(time);
+  const std::chrono::year_month_day date(midnight);
+  const std::chrono::hh_mm_ss clock(time - midnight);
+  const auto padded = [](auto number) { return absl::Dec(number, absl::kZeroPad2); };
+  return absl::StrCat(int{date.year()}, "-", padded(unsigned{date.month()}), "-",
+                      padded(unsigned{date.day()}), "T", padded(clock.hours().count()), ":",
+                      padded(clock.minutes().count()), ":", padded(clock.seconds().count()), "Z");
 }
 
 Status set_date(CoreOptions& options, TimeNs date_ns) {

@@ -1,9 +1,8 @@
 #include "harness/config/pulsar_settings.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <cstdint>
+#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <string_view>
@@ -13,6 +12,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "harness/config/key_types.h"
+#include "harness/system/ip_address.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/config/values.h"
@@ -46,7 +46,7 @@ void warn_if_given(SessionOptions& options, const std::string& name, const std::
 }
 
 StatusOr<std::string> key_in_file(const std::string& path, const std::string& name) {
-  std::ifstream file(path, std::ios::binary);
+  std::ifstream file(std::filesystem::path(path), std::ios::binary);
   std::string bytes(kMostKey_bytes + 1, '\0');
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
@@ -75,7 +75,8 @@ StatusOr<std::string> read_key(const std::string& value, const std::string& name
     return token_key_of(data);
   }
   if (!is_setting || value.starts_with("-----BEGIN")) return value;
-  return std::ifstream(value).is_open() ? key_in_file(value, name) : key_in_base64(value, name);
+  return std::ifstream(std::filesystem::path(value)).is_open() ? key_in_file(value, name)
+                                                               : key_in_base64(value, name);
 }
 
 // As in Pulsar, the algorithm only says which type the key has. A token names its own.
@@ -174,8 +175,7 @@ void settle_bind_address(SessionOptions& options) {
   std::string address = given(options, "bindAddress");
   if (address == "localhost") address = "127.0.0.1";
   if (address.empty() || address == "0.0.0.0" || address == options.listen) return;
-  in_addr parsed{};
-  if (inet_pton(AF_INET, address.c_str(), &parsed) != 1) {
+  if (!is_ipv4_address(address)) {
     warn_if_given(options, "bindAddress", "unless it is an IPv4 address or localhost");
   } else if (options.listen != SessionOptions().listen) {
     warn_if_given(options, "bindAddress", "with --listen");
@@ -198,7 +198,8 @@ std::string obstacle_to_tls(const SessionOptions& options) {
     return "unless tlsCertificateFilePath and tlsKeyFilePath are given together";
   for (const char* const name : {"tlsCertificateFilePath", "tlsKeyFilePath", "tlsTrustCertsFilePath"}) {
     const std::string path = given(options, name);
-    if (!path.empty() && !std::ifstream(path).is_open()) return "because '" + path + "' cannot be read";
+    if (!path.empty() && !std::ifstream(std::filesystem::path(path)).is_open())
+      return "because '" + path + "' cannot be read";
   }
   return "";
 }

@@ -49,4 +49,18 @@ std::function<bool()> effect_of(const cluster::json::object& command, cluster::C
   return [&cluster, is_there] { return is_there() || is_metadata_change_blocked(cluster); };
 }
 
+bool adds_rule_for_process(const std::string& request) {
+  const auto signals_client = [](const cluster::json::value& rule) {
+    const std::string action = json_access::text_at(rule, "action");
+    return action == "kill_client" || action == "kill_client_after" || action == "pause_client";
+  };
+  if (request.find("add_rule") == std::string::npos) return false;
+  const StatusOr<cluster::json::object> parsed = cluster::parse_object(request);
+  if (!parsed.ok()) return false;
+  const cluster::json::value rule = *parsed;
+  return json_access::text_at(rule, "do") == "add_rule" &&
+         (signals_client(rule) ||
+          std::ranges::any_of(json_access::items(json_access::member(rule, "steps")), signals_client));
+}
+
 }  // namespace wt::harness

@@ -15,4 +15,7 @@ inline constexpr DurationNs kLongestEffect_ns = kSecond_ns;
 // way. The result is null for a command whose response already waits.
 std::function<bool()> effect_of(const cluster::json::object& command, cluster::Cluster& cluster);
 
+// Whether the command adds a rule that kills or pauses the process of a client.
+bool adds_rule_for_process(const std::string& request);
+
 }  // namespace wt::harness

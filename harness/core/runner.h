@@ -104,6 +104,10 @@ class Runner final : private OutputReceiver {
   // --- calls, at any time; they take effect in this turn or the next, in order ---
   // Executes a request that may change the simulation. The status is FailedPrecondition after a finding.
   void execute(std::string request, Callback<StatusOr<std::string>> done);
+  // A command that fails this check is neither recorded nor carried out.
+  void set_command_check(std::function<Status(const std::string& request)> check) {
+    command_check_ = std::move(check);
+  }
   // Advances run one after the other. Timers for a client's silence stand still unless `silence_counts`. The
   // status is Aborted after end_advance(), and Cancelled if the run finishes on the way. A shared wall
   // clock moves by as much at the end.
@@ -171,6 +175,7 @@ class Runner final : private OutputReceiver {
   mutable OwnWallClock wall_;  // Reading a WallClock is not const.
   Recorder* recorder_;
   Guest* guest_ = nullptr;
+  std::function<Status(const std::string&)> command_check_;
   Boundary boundary_;
   Kernel& kernel_;
   Streams& streams_;

@@ -42,7 +42,10 @@ void Runner::run_callbacks() {
 void Runner::execute(std::string request, Callback<StatusOr<std::string>> done) {
   enqueue([this, request = std::move(request), done = exactly_once(std::move(done))] {
     StatusOr<std::string> response = ended_by_finding();
-    if (!over_) response = record_and_execute(request);
+    if (!over_) {
+      const Status allowed = command_check_ ? command_check_(request) : ok_status();
+      response = allowed.ok() ? StatusOr<std::string>(record_and_execute(request)) : allowed;
+    }
     after_turn_.emplace_back([done, response = std::move(response)]() mutable { done(std::move(response)); });
   });
 }

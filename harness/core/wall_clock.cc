@@ -1,23 +1,21 @@
 #include "harness/core/wall_clock.h"
 
-#include <time.h>
-
 #include <algorithm>
+#include <chrono>
 
 namespace wt::harness {
 
 namespace {
 
-std::int64_t read_clock(clockid_t id) {
-  timespec now{};
-  clock_gettime(id, &now);
-  return static_cast<std::int64_t>(now.tv_sec) * kSecond_ns + now.tv_nsec;
+template <class Clock>
+std::int64_t read_clock() {
+  return std::chrono::nanoseconds(Clock::now().time_since_epoch()).count();
 }
 
 class SystemWallClock final : public WallClock {
  public:
-  std::int64_t monotonic_ns() override { return read_clock(CLOCK_MONOTONIC); }
-  TimeNs unix_ns() override { return read_clock(CLOCK_REALTIME); }
+  std::int64_t monotonic_ns() override { return read_clock<std::chrono::steady_clock>(); }
+  TimeNs unix_ns() override { return read_clock<std::chrono::system_clock>(); }
 };
 
 TimeNs whole_milliseconds(TimeNs time_ns) {

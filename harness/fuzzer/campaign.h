@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/faults/counted.h"
-#include "harness/fuzzer/workers.h"
+#include "harness/fuzzer/share_out.h"
 #include "harness/scenario/play.h"
 #include "sim/kernel/probe.h"
 

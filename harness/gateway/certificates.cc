@@ -1,6 +1,5 @@
 #include "harness/gateway/certificates.h"
 
-#include <arpa/inet.h>
 #include <openssl/ec.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
@@ -8,6 +7,8 @@
 #include <openssl/x509v3.h>
 
 #include <memory>
+
+#include "harness/system/ip_address.h"
 
 namespace wt::harness {
 namespace {
@@ -110,8 +111,7 @@ StatusOr<Certificates> make_certificates(const std::vector<std::string>& hosts) 
   if (!made) return failed;
   std::string names = "DNS:localhost,IP:127.0.0.1,IP:::1";
   for (const std::string& host : hosts) {
-    in_addr address{};
-    names += (::inet_pton(AF_INET, host.c_str(), &address) == 1 ? ",IP:" : ",DNS:") + host;
+    names += (is_ipv4_address(host) ? ",IP:" : ",DNS:") + host;
   }
   const Certificate server =
       issue("localhost", "serverAuth", names.c_str(), server_key.get(), ca.get(), ca_key.get());

@@ -1,39 +1,22 @@
 #include "harness/gateway/connection.h"
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <sys/uio.h>
-#include <unistd.h>
-
 #include <array>
-#include <cerrno>
 
-#include "harness/system/own_descriptors.h"
+#include "harness/system/sockets.h"
 
 namespace wt::harness {
 
 namespace {
 
-constexpr std::size_t kMaxGathered = 512;
 // Of one connection before the others have their turn.
 constexpr std::size_t kMostSent_bytes = 64 * 1024;
 
 }  // namespace
 
-std::string peer_host_of(int descriptor) {
-  sockaddr_in peer{};
-  socklen_t size_bytes = sizeof peer;
-  if (::getpeername(descriptor, reinterpret_cast<sockaddr*>(&peer), &size_bytes) != 0) return "";
-  if (peer.sin_family != AF_INET || ntohl(peer.sin_addr.s_addr) == INADDR_LOOPBACK) return "";
-  std::array<char, INET_ADDRSTRLEN> text{};
-  return ::inet_ntop(AF_INET, &peer.sin_addr, text.data(), text.size()) == nullptr ? "" : text.data();
-}
-
 // --- readiness ---
 
 Connection::~Connection() {
-  if (descriptor_ >= 0) close_own(descriptor_);
+  if (descriptor_ >= 0) close_socket(descriptor_);
 }
 
 void Connection::update_interest(Poller& poller) {
@@ -71,9 +54,8 @@ Connection::ReadEnd Connection::read(ReadBuffer& buffer, std::size_t limit_bytes
   while (limit_bytes > 0) {
     std::span<std::uint8_t> room = frames_.room(buffer);
     room = room.first(std::min(room.size(), limit_bytes));
-    const ssize_t got = ::recv(descriptor_, room.data(), room.size(), 0);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return ReadEnd::open;
+    const std::ptrdiff_t got = receive_some(descriptor_, room);
+    if (got == kWouldBlock) return ReadEnd::open;
     if (got < 0) {
       broken_ = true;
       return ReadEnd::reset;
@@ -91,15 +73,13 @@ Connection::ReadEnd Connection::read(ReadBuffer& buffer, std::size_t limit_bytes
 }
 
 bool Connection::broken_by_peer() {
-  int error = 0;
-  socklen_t size_bytes = sizeof error;
-  ::getsockopt(descriptor_, SOL_SOCKET, SO_ERROR, &error, &size_bytes);
-  if (error != 0) {
+  const bool is_reset = take_socket_error(descriptor_);
+  if (is_reset) {
     broken_ = true;
   } else {
     hung_up_ = true;
   }
-  return error != 0;
+  return is_reset;
 }
 
 // --- writing ---
@@ -131,25 +111,17 @@ void drop_sent(std::deque<Slice>& from, std::size_t size_bytes) noexcept {
 
 Connection::SendEnd Connection::send_from(std::deque<Slice>& from, std::size_t& size_bytes) noexcept {
   while (!from.empty()) {
-    std::array<iovec, kMaxGathered> gathered;
+    std::array<SendPiece, kMostSendPieces> gathered;
     std::size_t count = 0;
     std::size_t gathered_bytes = 0;
     for (const Slice& slice : from) {
       if (count == gathered.size() || gathered_bytes == kMostSent_bytes) break;
       const std::size_t part_bytes = std::min(slice.size(), kMostSent_bytes - gathered_bytes);
-      gathered[count++] = {const_cast<std::uint8_t*>(slice.data()), part_bytes};
+      gathered[count++] = {slice.data(), part_bytes};
       gathered_bytes += part_bytes;
     }
-    msghdr message{};
-    message.msg_iov = gathered.data();
-    message.msg_iovlen = count;
-    constexpr int kFlags = MSG_NOSIGNAL | MSG_DONTWAIT;
-    // One piece costs the kernel less without a list.
-    const ssize_t sent = count == 1 ? ::send(descriptor_, gathered[0].iov_base, gathered_bytes, kFlags)
-                                    : ::sendmsg(descriptor_, &message, kFlags);
-    if (sent < 0 && errno == EINTR) continue;
-    if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == ENOBUFS || errno == ENOMEM))
-      return SendEnd::blocked;
+    const std::ptrdiff_t sent = send_some(descriptor_, {gathered.data(), count});
+    if (sent == kWouldBlock) return SendEnd::blocked;
     if (sent < 0) return SendEnd::broken;
     size_bytes -= static_cast<std::size_t>(sent);
     drop_sent(from, static_cast<std::size_t>(sent));
@@ -184,7 +156,7 @@ bool Connection::send_queued() {
 void Connection::after_sending() noexcept {
   if (!ending_ || write_shut_) return;
   write_shut_ = true;
-  ::shutdown(descriptor_, SHUT_WR);
+  end_sending(descriptor_);
 }
 
 void Connection::abort() noexcept {
@@ -193,9 +165,7 @@ void Connection::abort() noexcept {
   queued_bytes_ = 0;
   wire_.clear();
   wire_bytes_ = 0;
-  const linger at_once{1, 0};
-  ::setsockopt(descriptor_, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-  close_own(descriptor_);
+  reset_socket(descriptor_);
   descriptor_ = -1;
 }
 
@@ -203,9 +173,9 @@ void Connection::close() noexcept {
   if (descriptor_ < 0) return;
   // Unread bytes would turn the close into a reset, which can overtake what was just sent.
   std::array<std::uint8_t, 4096> rest;
-  for (int i = 0; i < 64 && ::recv(descriptor_, rest.data(), rest.size(), MSG_DONTWAIT) > 0; ++i) {
+  for (int i = 0; i < 64 && receive_some(descriptor_, rest) > 0; ++i) {
   }
-  close_own(descriptor_);
+  close_socket(descriptor_);
   descriptor_ = -1;
 }
 

@@ -7,10 +7,10 @@
 #include <memory>
 
 #include "harness/gateway/large_frames.h"
-#include "harness/gateway/poller.h"
 #include "harness/gateway/portion.h"
 #include "harness/gateway/read_buffer.h"
 #include "harness/gateway/tls.h"
+#include "harness/system/poller.h"
 #include "sim/network/byte_stream.h"
 
 namespace wt::harness {
@@ -126,8 +126,5 @@ class Connection final : public PollSource {
   ReadEnd plain_end_ = ReadEnd::open;
   bool spoken_ = false;  // something plain has come
 };
-
-// Returns the client's IPv4 address, or an empty string if that is 127.0.0.1 or unknown.
-std::string peer_host_of(int descriptor);
 
 }  // namespace wt::harness

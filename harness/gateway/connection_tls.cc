@@ -1,12 +1,9 @@
 // A connection whose peer speaks TLS.
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
 
 #include <array>
-#include <cerrno>
 
 #include "harness/gateway/connection.h"
+#include "harness/system/sockets.h"
 
 namespace wt::harness {
 namespace {
@@ -30,17 +27,13 @@ void Connection::take_tls_output() {
 Connection::ReadEnd Connection::decrypt(ReadBuffer& buffer, std::size_t limit_bytes) {
   std::array<std::uint8_t, 64 * 1024> encrypted;
   const std::size_t most_bytes = std::clamp(limit_bytes, kRecord_bytes, encrypted.size());
-  ssize_t got = 0;
-  do {
-    got = ::recv(descriptor_, encrypted.data(), most_bytes, 0);
-  } while (got < 0 && errno == EINTR);
-  if (got < 0) return errno == EAGAIN || errno == EWOULDBLOCK ? ReadEnd::open : ReadEnd::reset;
+  const std::ptrdiff_t got = receive_some(descriptor_, {encrypted.data(), most_bytes});
+  if (got < 0) return got == kWouldBlock ? ReadEnd::open : ReadEnd::reset;
   if (got == 0) return ReadEnd::end_of_stream;
   const auto size_bytes = static_cast<std::size_t>(got);
   // Nothing is sent after the end of a handshake, and a client without TCP_NODELAY keeps its first request
   // back until that end is acknowledged.
-  const int on = 1;
-  if (!spoken_) ::setsockopt(descriptor_, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
+  if (!spoken_) acknowledge_at_once(descriptor_);
   more_to_read_ = size_bytes == most_bytes;
   std::vector<Slice> pieces;
   const TlsEngine::End end = tls_->take(std::span(encrypted.data(), size_bytes), buffer, pieces);

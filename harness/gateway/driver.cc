@@ -1,38 +1,11 @@
 #include "harness/gateway/driver.h"
 
-#include <fcntl.h>
-#include <signal.h>
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include "harness/gateway/socket_settings.h"
+#include "harness/system/files.h"
 #include "harness/system/test_run.h"
+#include "harness/system/this_process.h"
 
 namespace wt::harness {
-
-namespace {
-
-constexpr rlim_t kMostDescriptors = 1 << 30;
-
-// Signals are for the host's own threads. Those that a fault of this thread raises stay deliverable.
-class SignalsBlocked {
- public:
-  SignalsBlocked() {
-    sigset_t all;
-    sigfillset(&all);
-    for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS})
-      sigdelset(&all, signal);
-    pthread_sigmask(SIG_SETMASK, &all, &before_);
-  }
-  SignalsBlocked(const SignalsBlocked&) = delete;
-  SignalsBlocked& operator=(const SignalsBlocked&) = delete;
-  ~SignalsBlocked() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-
- private:
-  sigset_t before_;
-};
-
-}  // namespace
 
 Driver::Driver(Simulated& simulated, const DriverOptions& options, WallClock& wall, Recorder* recorder)
     : options_(options),
@@ -45,7 +18,7 @@ Driver::Driver(Simulated& simulated, const DriverOptions& options, WallClock& wa
 
 Driver::~Driver() {
   stop();
-  if (spare_descriptor_ >= 0) ::close(spare_descriptor_);  // it was never started
+  if (spare_descriptor_ >= 0) close_file(spare_descriptor_);  // it was never started
 }
 
 // --- life ---
@@ -53,32 +26,29 @@ Driver::~Driver() {
 Status Driver::start() {
   if (started_ || stopping_)
     return make_status(StatusCode::kFailedPrecondition, "the driver was started before");
-  if (Status opened = poller_.open(); !opened.ok()) return opened;
-  spare_descriptor_ = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  rlimit limit{};
+  if (Status opened = poller_->open(); !opened.ok()) return opened;
+  spare_descriptor_ = open_placeholder();
   // The lowest free number is always taken, so a high one means that few are left.
-  if (options_.spare_descriptors > 0 && ::getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
-      limit.rlim_cur < kMostDescriptors)
-    end_of_descriptors_ = static_cast<int>(limit.rlim_cur) - options_.spare_descriptors;
+  if (const std::optional<int> limit = options_.spare_descriptors > 0 ? descriptor_limit() : std::nullopt)
+    end_of_descriptors_ = *limit - options_.spare_descriptors;
   if (Status started = runner_.start(); !started.ok()) return started;
   started_ = true;
   owner_.store(std::this_thread::get_id());
   if (options_.drive == Drive::thread) {
     owner_.store({});
-    const SignalsBlocked blocked;
-    thread_ = std::thread([this] { run_thread(); });
+    thread_.emplace([this] { run_thread(); });
   }
   return ok_status();
 }
 
 StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const ListenerSpec& spec) {
   const ListenerOptions socket = socket_of(options_, index);
-  StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(index, socket.host, socket.port);
-  if (socket.may_move && (!listener.ok() || !(*listener)->listen(poller_).ok()))
-    listener = Listener::bind(index, socket.host, 0);
+  StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(*poller_, index, socket.host, socket.port);
+  if (socket.may_move && (!listener.ok() || !(*listener)->listen().ok()))
+    listener = Listener::bind(*poller_, index, socket.host, 0);
   if (!listener.ok()) return listener.status();
   // A port that cannot be listened on is an error now, not when the broker comes up.
-  if (Status listens = (*listener)->listen(poller_); !listens.ok()) return listens;
+  if (Status listens = (*listener)->listen(); !listens.ok()) return listens;
   ListenerAddress address = advertised_address(socket, spec, (*listener)->port());
   const std::lock_guard lock(addresses_mutex_);
   addresses_.push_back(address);
@@ -89,8 +59,8 @@ StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const Listene
 bool Driver::set_listening(std::size_t index, bool listening) {
   Listener& listener = *listeners_[index];
   if (listening == listener.listening()) return true;
-  if (listening) return listener.listen(poller_).ok();
-  listener.stop(poller_);
+  if (listening) return listener.listen().ok();
+  listener.stop();
   return true;
 }
 
@@ -104,8 +74,8 @@ void Driver::run_thread() {
 void Driver::stop() {
   if (!started_ || in_forked_child()) return;
   stopping_.store(true);
-  poller_.wake();
-  if (thread_.joinable()) thread_.join();
+  poller_->wake();
+  thread_.reset();
   if (options_.drive == Drive::caller) finish();
   started_ = false;
 }
@@ -122,18 +92,18 @@ void Driver::finish() {
   runner_.finish();
   if (plugin_ != nullptr) plugin_->on_finish();
   for (auto& [id, connection] : connections_) {
-    connection->leave(poller_);
+    connection->leave(*poller_);
     connection->close();
   }
   connections_.clear();
   dropped_.clear();
   listeners_.clear();
-  if (spare_descriptor_ >= 0) ::close(std::exchange(spare_descriptor_, -1));
+  if (spare_descriptor_ >= 0) close_file(std::exchange(spare_descriptor_, -1));
 }
 
 void Driver::on_finding() {
   for (auto& [id, connection] : connections_) {
-    connection->leave(poller_);
+    connection->leave(*poller_);
     connection->close();
   }
   dirty_.clear();
@@ -152,7 +122,13 @@ void Driver::turn(DurationNs at_most_wall_ns) {
   ++stats_.turns;
   const bool busy = !mailbox_.empty() || work_left() || stopping_.load();
   const DurationNs wait_ns = runner_.prepare_sleep(busy ? 0 : at_most_wall_ns);
-  ready_ = poller_.wait(wait_ns == kNever_ns ? -1 : wait_ns);
+  ready_ = poller_->wait(wait_ns == kNever_ns ? -1 : wait_ns);
+  // The runner reads no connection during an advance or after a finding, but a closed port must refuse then
+  // too.
+  for (const Poller::Ready& event : ready_) {
+    if (event.source->kind == PollSource::Kind::listener)
+      static_cast<Listener*>(event.source)->reset_waiting();
+  }
   runner_.turn();
   dropped_.clear();
   in_turn_ = false;

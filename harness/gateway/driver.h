@@ -28,6 +28,7 @@
 #include "harness/gateway/listener.h"
 #include "harness/gateway/mailbox.h"
 #include "harness/system/own_descriptors.h"
+#include "harness/system/thread.h"
 
 namespace wt::harness {
 
@@ -204,7 +205,7 @@ class Driver final : private Host {
   Streams& streams_;
   Runner runner_;
 
-  Poller poller_;
+  const std::unique_ptr<Poller> poller_ = make_poller();
   std::span<const Poller::Ready> ready_;  // in this turn
   std::vector<std::unique_ptr<Listener>> listeners_;
   std::map<ConnectionId, std::unique_ptr<Connection>> connections_;
@@ -223,7 +224,7 @@ class Driver final : private Host {
   int spare_descriptor_ = -1;  // given up for a moment to turn a connection away when none is left
 
   Mailbox mailbox_;
-  std::thread thread_;
+  std::optional<Thread> thread_;
   std::atomic<std::thread::id> owner_;
   std::atomic<bool> stopping_ = false;
   bool started_ = false;

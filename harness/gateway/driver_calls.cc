@@ -9,7 +9,7 @@ bool Driver::inside() const {
 bool Driver::post(std::function<void()> work) {
   if (in_forked_child()) return false;  // where the mailbox may be locked for good
   if (!mailbox_.put(std::move(work))) return false;
-  poller_.wake();
+  poller_->wake();
   return true;
 }
 

@@ -1,8 +1,6 @@
-#include <fcntl.h>
-#include <unistd.h>
-
 #include "harness/gateway/driver.h"
-#include "harness/system/own_descriptors.h"
+#include "harness/system/files.h"
+#include "harness/system/sockets.h"
 
 namespace wt::harness {
 
@@ -37,20 +35,20 @@ void Driver::serve_one_hungry() {
     connection.hungry = false;
     if (!connection.reading()) continue;  // resume_reading() puts it back
     read_from(connection);
-    connection.update_interest(poller_);
+    connection.update_interest(*poller_);
     return give_inputs();
   }
 }
 
 void Driver::accept_from(Listener& listener) {
-  if (holds_clients_) return;
+  if (holds_clients_ || !listener.listening()) return;
   for (int i = 0; i < kMaxAcceptsPerTurn; ++i) {
-    const int descriptor = listener.accept();
-    if (descriptor == Listener::kOutOfDescriptors) return turn_away(listener);
+    const int descriptor = accept_socket(listener.descriptor());
+    if (descriptor == kOutOfDescriptors) return turn_away(listener);
     if (descriptor < 0) return;
     if (connections_.size() >= options_.max_connections || descriptor >= end_of_descriptors_) {
       ++stats_.connections_turned_away;
-      close_own(descriptor);
+      close_socket(descriptor);
       continue;
     }
     give_inputs();  // what was read before this connection came, in its own batch
@@ -65,12 +63,11 @@ void Driver::accept_from(Listener& listener) {
       if (plugin_ != nullptr) plugin_->on_accept(id, descriptor);
     };
     if (!runner_.accept(listener.index(), peer_host_of(descriptor), adopt)) {
-      Connection refused(0, descriptor);
-      refused.abort();
+      reset_socket(descriptor);
       continue;
     }
     const auto accepted = connections_.find(id);  // The simulation can have ended it again.
-    if (accepted != connections_.end()) accepted->second->update_interest(poller_);
+    if (accepted != connections_.end()) accepted->second->update_interest(*poller_);
   }
 }
 
@@ -79,10 +76,10 @@ void Driver::accept_from(Listener& listener) {
 void Driver::turn_away(Listener& listener) {
   ++stats_.connections_turned_away;
   if (spare_descriptor_ < 0) return;
-  ::close(spare_descriptor_);
-  const int descriptor = listener.accept();
-  if (descriptor >= 0) close_own(descriptor);
-  spare_descriptor_ = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  close_file(spare_descriptor_);
+  const int descriptor = accept_socket(listener.descriptor());
+  if (descriptor >= 0) close_socket(descriptor);
+  spare_descriptor_ = open_placeholder();
 }
 
 void Driver::on_ready(Connection& connection, std::uint32_t events) {
@@ -97,7 +94,7 @@ void Driver::on_ready(Connection& connection, std::uint32_t events) {
   if ((events & Poller::kBroken) != 0 && !unread) {
     if (connection.broken_by_peer()) inputs_.push_back({EntryKind::reset, connection.id(), {}});
   }
-  connection.update_interest(poller_);
+  connection.update_interest(*poller_);
 }
 
 // The handshake is complete when the first plain text comes, and the broker must know the client before that.
@@ -253,7 +250,7 @@ void Driver::send_one_long() {
   if (long_sends_.empty() || kernel_.finding()) return;
   send_all();
   for (int part = 0; part < kMostParts && !long_sends_.empty() && !kernel_.finding(); ++part) {
-    const bool awaited = part > 0 && (!hungry_.empty() || !mailbox_.empty() || !poller_.wait(0).empty());
+    const bool awaited = part > 0 && (!hungry_.empty() || !mailbox_.empty() || !poller_->wait(0).empty());
     if (awaited) return;
     Connection& connection = *long_sends_.front();
     long_sends_.pop_front();
@@ -268,7 +265,7 @@ void Driver::send(Connection& connection) {
   count_queue(connection);
   if (!there) {
     inputs_.push_back({EntryKind::reset, connection.id(), {}});
-    connection.update_interest(poller_);
+    connection.update_interest(*poller_);
     return;
   }
   stats_.sent_bytes += before_bytes - connection.queued_bytes();
@@ -276,7 +273,7 @@ void Driver::send(Connection& connection) {
   if (connection.more_to_send() && !std::exchange(connection.sends_long, true))
     long_sends_.push_back(&connection);
   hold_back_if_behind(connection);
-  connection.update_interest(poller_);
+  connection.update_interest(*poller_);
   const bool caught_up = connection.queued_bytes() < options_.unblocked_below_bytes;
   if (connection.output_blocked && caught_up && !std::exchange(connection.caught_up, true)) {
     caught_up_.push_back(connection.id());
@@ -331,14 +328,14 @@ void Driver::check_backlogs() {
     if (ahead == connection->reading_paused()) continue;
     connection->pause_reading(ahead);
     resume_reading(*connection);
-    connection->update_interest(poller_);
+    connection->update_interest(*poller_);
   }
   touched_.clear();
 }
 
 void Driver::drop(Connection& connection, bool abort) {
   stats_.queued_bytes -= std::exchange(connection.counted_bytes, 0);
-  connection.leave(poller_);
+  connection.leave(*poller_);
   if (abort) {
     connection.abort();
   } else {

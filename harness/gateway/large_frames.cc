@@ -1,32 +1,11 @@
 #include "harness/gateway/large_frames.h"
 
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstring>
-#include <memory>
+
+#include "harness/system/memory.h"
 
 namespace wt::harness {
-namespace {
-
-// New pages cost a quarter less when they are asked for together. An older kernel refuses, which does no
-// harm.
-void populate([[maybe_unused]] std::span<std::uint8_t> memory) noexcept {
-#ifdef MADV_POPULATE_WRITE
-  void* start = memory.data();
-  std::size_t size_bytes = memory.size();
-  const auto page_bytes = static_cast<std::size_t>(::getpagesize());
-  if (std::align(page_bytes, 1, start, size_bytes) == nullptr) return;
-  // Memory that retention has freed has its pages, and one of them stands for all.
-  void* const middle = static_cast<std::uint8_t*>(start) + size_bytes / 2 / page_bytes * page_bytes;
-  unsigned char is_resident = 0;
-  if (::mincore(middle, 1, &is_resident) == 0 && (is_resident & 1) != 0) return;
-  ::madvise(start, size_bytes, MADV_POPULATE_WRITE);
-#endif
-}
-
-}  // namespace
 
 void LargeFrames::take(ReadBuffer& shared, std::size_t size_bytes, std::vector<Slice>& pieces) {
   seen_bytes_ += size_bytes;
@@ -63,7 +42,7 @@ void LargeFrames::begin_own() {
   own_room_ = {block->data(), length_};
   block->unref();
   missing_bytes_ = 0;
-  populate(own_room_);
+  populate_pages(own_room_);
 }
 
 Slice LargeFrames::take_own(std::size_t size_bytes) {

@@ -1,18 +1,19 @@
 // A port on the loopback address that can stop and start listening without being given up: while a
-// simulated broker is down, its port refuses connections and stays reserved.
+// simulated broker is down, its port refuses connections and stays reserved. Where the system cannot do that,
+// the port goes on listening, and the driver resets each new connection.
 #pragma once
 
 #include <memory>
 #include <string>
 
-#include "harness/gateway/poller.h"
+#include "harness/system/poller.h"
 
 namespace wt::harness {
 
 class Listener final : public PollSource {
  public:
   // Binds; does not listen yet. Port 0: any free one.
-  static StatusOr<std::unique_ptr<Listener>> bind(std::size_t index, const std::string& host,
+  static StatusOr<std::unique_ptr<Listener>> bind(Poller& poller, std::size_t index, const std::string& host,
                                                   std::uint16_t port);
   Listener(const Listener&) = delete;
   Listener& operator=(const Listener&) = delete;
@@ -23,23 +24,22 @@ class Listener final : public PollSource {
   int descriptor() const noexcept { return descriptor_; }
   bool listening() const noexcept { return listening_; }
 
-  Status listen(Poller& poller);
+  Status listen();
   // Refuses from now on. Connections that nobody has accepted yet are reset.
-  void stop(Poller& poller);
-
-  // One connection: its socket, non-blocking and without delay; -1 when none waits now, and
-  // kOutOfDescriptors when one waits but no descriptor is left for it.
-  int accept();
-  static constexpr int kOutOfDescriptors = -2;
+  void stop();
+  // A port that is stopped but still watched refuses its connections through this.
+  void reset_waiting() const;
 
  private:
-  Listener(std::size_t index, int descriptor, std::uint16_t port)
-      : PollSource(Kind::listener), index_(index), descriptor_(descriptor), port_(port) {}
+  Listener(Poller& poller, std::size_t index, int descriptor, std::uint16_t port)
+      : PollSource(Kind::listener), poller_(poller), index_(index), descriptor_(descriptor), port_(port) {}
 
+  Poller& poller_;
   std::size_t index_;
   int descriptor_;
   std::uint16_t port_;
   bool listening_ = false;
+  bool is_watched_ = false;
 };
 
 }  // namespace wt::harness

@@ -1,7 +1,5 @@
 #include "harness/http/http_server.h"
 
-#include <sys/socket.h>
-
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -10,13 +8,14 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
-#include <csignal>
 #include <list>
 #include <optional>
 #include <thread>
 
 #include "harness/control/http_rules.h"
 #include "harness/http/workers.h"
+#include "harness/system/sockets.h"
+#include "harness/system/thread.h"
 
 namespace wt::harness {
 namespace {
@@ -178,9 +177,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
                                   const auto connection = self.lock();
                                   if (error || connection == nullptr) return;
                                   char next = 0;
-                                  const int socket = connection->stream_.socket().native_handle();
-                                  if (::recv(socket, &next, 1, MSG_PEEK | MSG_DONTWAIT) == 0)
-                                    gone->store(true);
+                                  Tcp::socket& socket = connection->stream_.socket();
+                                  socket.non_blocking(true, error);
+                                  if (!error)
+                                    socket.receive(asio::buffer(&next, 1), Tcp::socket::message_peek, error);
+                                  if (error == asio::error::eof) gone->store(true);
                                 });
     return gone;
   }
@@ -241,7 +242,7 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
     if (error) return error;
     const Tcp::endpoint endpoint(address, shared_.options.port);
     acceptor_.open(endpoint.protocol(), error);
-    if (!error) acceptor_.set_option(asio::socket_base::reuse_address(true), error);
+    if (!error) allow_port_reuse(static_cast<int>(acceptor_.native_handle()));
     if (!error) acceptor_.bind(endpoint, error);
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (!error) port_ = acceptor_.local_endpoint(error).port();
@@ -300,18 +301,12 @@ class HttpServer::Impl {
                                                      std::to_string(shared_->options.port) +
                                                      " for the control API: " + error.message() + ".");
   }
-  // Signals are for the host's own threads.
   void run() {
-    sigset_t all;
-    sigset_t before;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
     acceptor_->accept();
-    thread_ = std::thread([this] { shared_->context.run(); });
-    pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    thread_.emplace([this] { shared_->context.run(); });
   }
   void stop() {
-    if (!thread_.joinable()) return;
+    if (!thread_) return;
     shared_->stopping = true;
     shared_->workers.join();
     while (shared_->unanswered > 0) std::this_thread::sleep_for(std::chrono::milliseconds(1));
@@ -325,7 +320,7 @@ class HttpServer::Impl {
       });
       shared_->leave();
     });
-    thread_.join();
+    thread_.reset();
     acceptor_.reset();
   }
   std::uint16_t port() const noexcept { return port_of_acceptor_; }
@@ -335,7 +330,7 @@ class HttpServer::Impl {
  private:
   std::unique_ptr<Shared> shared_;
   std::shared_ptr<Acceptor> acceptor_;
-  std::thread thread_;
+  std::optional<Thread> thread_;
   std::uint16_t port_of_acceptor_ = 0;
 };
 

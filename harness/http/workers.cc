@@ -31,9 +31,9 @@ void Workers::join() {
   ending_ = true;
   changed_.notify_all();
   while (!threads_.empty()) {
-    std::vector<std::thread> leaving = std::exchange(threads_, {});
+    std::list<Thread> leaving = std::exchange(threads_, {});
     lock.unlock();
-    for (std::thread& one : leaving) one.join();
+    leaving.clear();
     lock.lock();
   }
   ending_ = false;

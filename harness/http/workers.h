@@ -5,11 +5,11 @@
 #include <condition_variable>
 #include <cstddef>
 #include <deque>
+#include <list>
 #include <mutex>
-#include <thread>
-#include <vector>
 
 #include "absl/functional/any_invocable.h"
+#include "harness/system/thread.h"
 
 namespace wt::harness {
 
@@ -33,7 +33,7 @@ class Workers {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Work> waiting_;
-  std::vector<std::thread> threads_;
+  std::list<Thread> threads_;
   std::size_t idle_ = 0;
   bool ending_ = false;
 };

@@ -1,12 +1,10 @@
 #include "harness/journal/reader.h"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
-#include <memory>
+#include <filesystem>
+#include <fstream>
 #include <new>
 
 #include "harness/journal/build_info.h"
@@ -26,18 +24,23 @@ int format_of(std::string_view start) {
   return std::max(0, static_cast<std::uint8_t>(start[digit_at]) - '0');
 }
 
+std::size_t read_up_to(std::istream& file, void* room, std::size_t size_bytes) {
+  file.read(static_cast<char*>(room), static_cast<std::streamsize>(size_bytes));
+  return static_cast<std::size_t>(file.gcount());
+}
+
 // Reads the rest of a file behind `start`. A regular file is read into one block of its size; a pipe needs
 // growing ones.
-Slice read_rest(std::FILE* file, std::string_view start) {
-  struct stat facts {};
-  const bool regular = ::fstat(::fileno(file), &facts) == 0 && S_ISREG(facts.st_mode);
+Slice read_rest(std::istream& file, const std::string& path, std::string_view start) {
+  std::error_code no_size;
+  const std::uintmax_t file_bytes = std::filesystem::file_size(path, no_size);
   // The room beyond the size shows that the end has been reached.
-  std::size_t capacity_bytes = start.size() + (regular ? static_cast<std::size_t>(facts.st_size) : 65536);
+  std::size_t capacity_bytes = start.size() + (no_size ? 65536 : static_cast<std::size_t>(file_bytes));
   Slice bytes = Slice::copy_of(start);
   for (;; capacity_bytes *= 2) {
     Block* const block = Block::create(capacity_bytes);
     std::uint8_t* const rest = std::copy(bytes.data(), bytes.data() + bytes.size(), block->data());
-    const std::size_t size_bytes = bytes.size() + std::fread(rest, 1, capacity_bytes - bytes.size(), file);
+    const std::size_t size_bytes = bytes.size() + read_up_to(file, rest, capacity_bytes - bytes.size());
     bytes = Slice(block, block->data(), size_bytes);
     block->unref();
     if (size_bytes < capacity_bytes) return bytes;
@@ -70,21 +73,22 @@ StatusOr<JournalReader> JournalReader::open(Slice file) {
 }
 
 StatusOr<JournalReader> JournalReader::open_file(const std::string& path) {
-  const auto close = [](std::FILE* open_one) { std::fclose(open_one); };
-  const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(path.c_str(), "rb"), close);
-  if (file == nullptr) {
+  if (std::error_code ignored; std::filesystem::is_directory(path, ignored))
+    return make_status(StatusCode::kNotFound, "cannot read " + path + ": " + std::strerror(EISDIR));
+  std::ifstream file(std::filesystem::path(path), std::ios::binary);
+  if (!file.is_open()) {
     return make_status(StatusCode::kNotFound, "cannot open " + path + ": " + std::strerror(errno));
   }
   // A large file of another kind is rejected by its first bytes.
   std::string magic(kJournalMagic.size(), '\0');
-  magic.resize(std::fread(magic.data(), 1, magic.size(), file.get()));
+  magic.resize(read_up_to(file, magic.data(), magic.size()));
   Slice bytes = Slice::copy_of(magic);
   try {
-    if (format_of(magic) != 0) bytes = read_rest(file.get(), magic);
+    if (format_of(magic) != 0) bytes = read_rest(file, path, magic);
   } catch (const std::bad_alloc&) {
     return make_status(StatusCode::kResourceExhausted, "the recording does not fit into memory");
   }
-  if (std::ferror(file.get()) != 0) {
+  if (file.bad()) {
     return make_status(StatusCode::kNotFound, "cannot read " + path + ": " + std::strerror(errno));
   }
   return open(std::move(bytes));

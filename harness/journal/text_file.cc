@@ -32,7 +32,7 @@ std::size_t column_after(std::string_view before) {
 Status open_text_file(const std::string& path, std::ifstream& file) {
   std::error_code ignored;
   if (std::filesystem::is_directory(path, ignored)) return unreadable("it is a directory");
-  file.open(path, std::ios::binary);
+  file.open(std::filesystem::path(path), std::ios::binary);
   return file.is_open() ? ok_status() : make_status(StatusCode::kNotFound, std::strerror(errno));
 }
 

@@ -13,10 +13,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/launch/child.h"
 #include "harness/launch/test_terminal.h"
 #include "harness/process/problem.h"
 #include "harness/process/program.h"
+#include "harness/system/child.h"
 #include "harness/system/linux/process_tree.h"
 #include "harness/system/scratch.h"
 #include "harness/timeline/text.h"
@@ -141,17 +141,6 @@ std::vector<std::string> lasting_command(const std::vector<std::string>& command
   if (!parent || !starts_as(parent->arguments, "go", "test")) return command;
   take_go_launcher(parent->arguments);
   return parent->arguments;
-}
-
-std::string shell_line(const std::vector<std::string>& words) {
-  std::string line;
-  for (const std::string& word : words) {
-    const bool is_plain = !word.empty() && std::ranges::all_of(word, [](unsigned char letter) {
-      return absl::ascii_isalnum(letter) || absl::StrContains("_-./:=,", static_cast<char>(letter));
-    });
-    line += (line.empty() ? "" : " ") + (is_plain ? word : shell_quoted(word));
-  }
-  return line;
 }
 
 }  // namespace wt::harness::launch

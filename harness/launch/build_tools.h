@@ -18,6 +18,4 @@ std::optional<int> run_with_build_tool(const TestRun& run);
 // Returns the command that repeats a run. Go deletes the program that it gives to `go test -exec`.
 std::vector<std::string> lasting_command(const std::vector<std::string>& command);
 
-std::string shell_line(const std::vector<std::string>& words);
-
 }  // namespace wt::harness::launch

@@ -13,7 +13,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/launch/child.h"
+#include "harness/system/child.h"
 #include "harness/system/linux/process_tree.h"
 
 namespace wt::harness::launch {

@@ -4,67 +4,62 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <list>
+#include <map>
 #include <optional>
 
+#include "harness/journal/json_access.h"
 #include "harness/launch/build_tools.h"
-#include "harness/launch/child.h"
 #include "harness/launch/test_terminal.h"
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
 #include "harness/skip/descriptor.h"
+#include "harness/system/environment.h"
+#include "harness/system/linux/process_tree.h"
 #include "harness/system/scratch.h"
+#include "harness/system/worker_pool.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::launch {
 namespace {
 
-// Each seed has a `wavetank test` of its own, so it runs exactly as its Repeat line will.
-class SeedProcess {
- public:
-  SeedProcess(const TestRun& run, const Scratch& folder) : seed_(run.seed) {
-    std::string path = folder.path() + "/XXXXXX";
-    output_ = skip::Descriptor(folder.exists() ? ::mkostemp(path.data(), O_APPEND | O_CLOEXEC) : -1);
-    if (!output_.is_open()) process::throw_system_problem("creating a temporary file", errno);
-    ::unlink(path.c_str());
-    process::Spawn spawn{own_program(), run.options(), {}, {{1, output_.get()}, {2, output_.get()}},
-                         ".",           false};
-    spawn.arguments.insert(spawn.arguments.begin(), "wavetank");
-    spawn.arguments.insert(spawn.arguments.end(), {kLaunchedFlag, "--"});
-    spawn.arguments.insert(spawn.arguments.end(), run.command.begin(), run.command.end());
-    for (char** variable = environ; *variable != nullptr; ++variable)
-      spawn.environment.emplace_back(*variable);
-    pid_ = process::spawn_child(spawn);
+// Returns the exit code. Each seed has a `wavetank test` of its own, so it runs exactly as its Repeat line
+// will.
+int run_seed(const TestRun& run, const std::string& output_file) {
+  const skip::Descriptor output(open_file(output_file, O_WRONLY | O_CREAT | O_APPEND));
+  if (!output.is_open()) process::throw_system_problem("creating a temporary file", errno);
+  Spawn spawn{own_program(), run.options(), environment_with({}), {{1, output.get()}, {2, output.get()}},
+              ".",           false};
+  spawn.arguments.insert(spawn.arguments.begin(), "wavetank");
+  spawn.arguments.insert(spawn.arguments.end(), {kLaunchedFlag, "--"});
+  spawn.arguments.insert(spawn.arguments.end(), run.command.begin(), run.command.end());
+  const pid_t child = process::spawn_child(spawn);
+  for (int status = 0; ending_signal() == 0; ::usleep(2000)) {
+    if (::waitpid(child, &status, WNOHANG) == child)
+      return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   }
-  SeedProcess(const SeedProcess&) = delete;
-  SeedProcess& operator=(const SeedProcess&) = delete;
-  ~SeedProcess() {
-    if (code_) return;
-    ::kill(pid_, SIGTERM);
-    process::await_child(pid_);
-  }
+  ::kill(child, SIGTERM);
+  await_child(child);
+  return 128 + ending_signal();
+}
 
-  std::uint64_t seed() const { return seed_; }
-  std::optional<int> exit_code() {
-    if (int status = 0; !code_ && ::waitpid(pid_, &status, WNOHANG) == pid_)
-      code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-    return code_;
+// A worker's result is the exit code, or what has kept the seed from running.
+WorkerPool::Value result_of_seed(const TestRun& run, const std::string& output_file) {
+  try {
+    return run_seed(run, output_file);
+  } catch (const process::Problem& problem) {
+    return {{"check", problem.check}, {"what", problem.what}};
   }
-  std::string output() const {
-    ::lseek(output_.get(), 0, SEEK_SET);
-    return skip::read_to_end(output_);
-  }
+}
 
- private:
-  const std::uint64_t seed_;
-  skip::Descriptor output_;
-  pid_t pid_ = 0;
-  std::optional<int> code_;
-};
+int exit_code_in(const WorkerPool::Value& result) {
+  if (result.is_null()) process::throw_system_problem("waiting for a seed's process", ECHILD);
+  if (result.is_object())
+    throw process::Problem{json_access::text_at(result, "check"), json_access::text_at(result, "what")};
+  return result.to_number<int>();
+}
 
 }  // namespace
 
@@ -74,25 +69,33 @@ int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
   const std::uint64_t first = run.seed;
   const Clock::time_point began = Clock::now();
   Clock::time_point told = began;
-  std::list<SeedProcess> open;  // These are in the order of their seeds, and have not passed.
-  const auto has_failed = [](SeedProcess& one) { return one.exit_code().value_or(0) != 0; };
+  if (!folder.exists()) process::throw_system_problem("creating a temporary file", errno);
+  // A worker is forked for each seed, and so sees the run with that seed.
+  WorkerPool pool([&](const WorkerPool::Value&) { return result_of_seed(run, folder.folder_of(run.seed)); },
+                  WorkerPool::Lifetime::one_request);
+  std::map<std::uint64_t, std::optional<int>> open;  // The exit codes of the seeds that have not passed.
   tell_user(absl::StrCat("Trying the seeds ", first, " to ", first + count - 1, "."));
   for (std::uint64_t passed = 0; passed < count;) {
-    for (; run.seed - first < count && open.size() < jobs && std::ranges::none_of(open, has_failed);
-         ++run.seed)
-      open.emplace_back(run, folder);
-    ::usleep(2000);
-    if (ending_signal() != 0 || has_failed(open.front())) {
-      run.seed = open.front().seed();
-      write_whole(STDOUT_FILENO, open.front().output());
+    // After a failure, only the lower seeds still matter.
+    for (; run.seed - first < count && open.size() < jobs && open.size() == pool.busy(); ++run.seed) {
+      if (!pool.start(run.seed, run.seed)) process::throw_system_problem("starting a process", errno);
+      open[run.seed] = std::nullopt;
+    }
+    if (const auto [lowest, code] = *open.begin(); ending_signal() != 0 || code) {
+      run.seed = lowest;
+      write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(folder.folder_of(lowest))));
       tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails",
                              ", after ", counted(static_cast<std::int64_t>(run.seed - first), "seed"),
                              " passed."));
-      return ending_signal() != 0 ? 128 + ending_signal() : open.front().exit_code().value_or(0);
+      return ending_signal() != 0 ? 128 + ending_signal() : *code;
     }
-    const std::size_t more = open.remove_if([](SeedProcess& one) { return one.exit_code() == 0; });
-    passed += more;
-    if (more == 0 || passed == count || Clock::now() - told < std::chrono::seconds(2)) continue;
+    const std::optional<WorkerPool::Done> done = pool.wait();
+    if (!done) continue;
+    open[done->id] = exit_code_in(done->result);
+    if (open[done->id] != 0) continue;
+    open.erase(done->id);
+    ::unlink(folder.folder_of(done->id).c_str());
+    if (++passed == count || Clock::now() - told < std::chrono::seconds(2)) continue;
     told = Clock::now();
     const auto left =
         std::chrono::duration_cast<std::chrono::milliseconds>(told - began) / passed * (count - passed);

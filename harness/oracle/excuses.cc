@@ -284,7 +284,7 @@ void leave_effects_unexplained(Account& account, const std::set<std::string>& hi
 
 // An unreadable record may have as many effects in a place as the readable one had, and at least one.
 bool is_surplus(const Account& account, std::int64_t added, std::int64_t own) {
-  return added > std::max(own, std::ssize(account.faults.unreadable_inputs));
+  return added > std::max<std::int64_t>(own, std::ssize(account.faults.unreadable_inputs));
 }
 
 constexpr const char* kSurplus =

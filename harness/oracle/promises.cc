@@ -3,13 +3,13 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
-#include <fnmatch.h>
 
 #include <algorithm>
 #include <array>
 #include <set>
 
 #include "harness/oracle/parts.h"
+#include "harness/timeline/glob.h"
 #include "sim/formats/text/nearest_name.h"
 #include "sim/registry/protobuf/literals.h"
 #include "sim/registry/protobuf/tokenizer.h"
@@ -179,7 +179,7 @@ class PromiseReader {
 }  // namespace
 
 bool Promise::covers(const std::string& name) const {
-  return topic == name || ::fnmatch(topic.c_str(), name.c_str(), 0) == 0;
+  return topic == name || matches_glob(topic, name);
 }
 
 std::string Promise::text() const {

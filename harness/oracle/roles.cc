@@ -2,11 +2,11 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_join.h>
-#include <fnmatch.h>
 
 #include <algorithm>
 #include <limits>
 #include <tuple>
+#include "harness/timeline/glob.h"
 
 namespace wt::harness::oracle {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kNever = std::numeric_limits<std::size_t>::max();
 
 bool matches(const std::string& pattern, const std::string& text) {
-  return !text.empty() && (pattern == text || ::fnmatch(pattern.c_str(), text.c_str(), 0) == 0);
+  return !text.empty() && (pattern == text || matches_glob(pattern, text));
 }
 
 bool matches_any(std::initializer_list<const char*> patterns, const std::string& text) {

@@ -1,14 +1,9 @@
 #include "harness/process/spawn.h"
 
-#include <fcntl.h>
-#include <spawn.h>
 #include <sys/personality.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 
-#include <algorithm>
 #include <cerrno>
-#include <csignal>
 
 #include "harness/process/problem.h"
 
@@ -30,34 +25,6 @@ class FixedAddresses {
   unsigned previous_;
   bool holds_;
 };
-
-std::vector<char*> pointers_to(const std::vector<std::string>& words) {
-  std::vector<char*> pointers(words.size() + 1);
-  std::ranges::transform(words, pointers.begin(),
-                         [](const std::string& word) { return const_cast<char*>(word.c_str()); });
-  return pointers;
-}
-
-// The descriptors wait at low numbers while all others are closed. No target may lie among those numbers.
-// Returns false if a target is beyond the limit of open files.
-bool arrange_descriptors(posix_spawn_file_actions_t& actions, const std::map<int, int>& descriptors) {
-  std::map<int, int> parked;
-  int next = 3;
-  for (const auto& [target, source] : descriptors) {
-    while (std::ranges::any_of(descriptors, [next](const auto& entry) { return entry.second == next; }))
-      ++next;
-    ::posix_spawn_file_actions_adddup2(&actions, source, next);
-    parked[target] = next++;
-  }
-  ::posix_spawn_file_actions_addclosefrom_np(&actions, next);
-  for (int standard = 0; standard < 3; ++standard)
-    ::posix_spawn_file_actions_addopen(&actions, standard, "/dev/null", O_RDWR, 0);
-  for (const auto& [target, source] : parked) {
-    if (::posix_spawn_file_actions_adddup2(&actions, source, target) != 0) return false;
-  }
-  while (--next >= 3) ::posix_spawn_file_actions_addclose(&actions, next);
-  return true;
-}
 
 thread_local int kept_processor = -1;
 
@@ -96,35 +63,10 @@ bool can_reload_programs() {
 }
 
 pid_t spawn_child(const Spawn& spawn) {
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  sigset_t all;
-  ::sigfillset(&all);
-  ::posix_spawnattr_setsigdefault(&attributes, &all);
-  const int flags =
-      POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | (spawn.has_own_group ? POSIX_SPAWN_SETPGROUP : 0);
-  ::posix_spawnattr_setflags(&attributes, static_cast<short>(flags));
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addchdir_np(&actions, spawn.folder.c_str());
   const FixedAddresses fixed;
-  pid_t child = 0;
-  int error = EMFILE;
-  if (arrange_descriptors(actions, spawn.descriptors)) {
-    error = ::posix_spawn(&child, spawn.path.c_str(), &actions, &attributes,
-                          pointers_to(spawn.arguments).data(), pointers_to(spawn.environment).data());
-  }
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::posix_spawnattr_destroy(&attributes);
-  if (error != 0) throw_system_problem("starting '" + spawn.path + "'", error);
+  const pid_t child = start_program(spawn);
+  if (const int error = errno; child < 0) throw_system_problem("starting '" + spawn.path + "'", error);
   return child;
-}
-
-int await_child(pid_t child) {
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return status;
 }
 
 }  // namespace wt::harness::process

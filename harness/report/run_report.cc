@@ -1,6 +1,7 @@
 #include "harness/report/run_report.h"
 
 #include <absl/strings/escaping.h>
+#include <filesystem>
 
 #include <algorithm>
 #include <charconv>
@@ -300,7 +301,8 @@ StatusOr<RunReport> report_run(const std::string& path, Form form) {
   const StatusOr<cluster::ClusterOptions> options = recorded_options(journal->head());
   if (!options.ok()) return options.status();
   SimulatedCluster simulated(*options);
-  return report_run(simulated, *journal, {.form = form, .name = path.substr(path.rfind('/') + 1)});
+  return report_run(simulated, *journal,
+                    {.form = form, .name = std::filesystem::path(path).filename().string()});
 }
 
 std::string with_finding(std::string page, const std::string& json) {

@@ -3,7 +3,6 @@
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
-#include <fnmatch.h>
 
 #include <functional>
 #include <set>
@@ -11,6 +10,7 @@
 #include <utility>
 
 #include "harness/faults/counted.h"
+#include "harness/timeline/glob.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -347,7 +347,7 @@ bool matches_pattern(const Trial& trial, const std::string& pattern) {
   }
   // The brackets of a statement's tag are no set of characters.
   return (names + " ").starts_with(pattern + " ") ||
-         ::fnmatch(("*[+:] " + pattern + "[: ]*").c_str(), ("+ " + names + " ").c_str(), 0) == 0;
+         matches_glob("*[+:] " + pattern + "[: ]*", "+ " + names + " ");
 }
 
 bool is_aimed_at(const Trial& trial, const std::vector<std::string>& services, const Catalogue& catalogue) {

@@ -1,12 +1,11 @@
 // Prints the news and the progress of a search on standard error.
 #pragma once
 
-#include <unistd.h>
-
 #include <chrono>
 #include <cstdio>
 #include <string>
 
+#include "harness/system/this_process.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -15,7 +14,7 @@ namespace wt::harness::search {
 class Console {
  public:
   explicit Console(bool is_command)
-      : prefix_(is_command ? "" : "wavetank: "), rewrites_(is_command && ::isatty(STDERR_FILENO) != 0) {}
+      : prefix_(is_command ? "" : "wavetank: "), rewrites_(is_command && is_error_output_terminal()) {}
 
   void operator()(const std::string& text, bool is_progress) {
     constexpr std::chrono::seconds kBetweenLines(10);

@@ -9,7 +9,7 @@
 
 #include "harness/search/finding_files.h"
 #include "harness/search/known_findings.h"
-#include "harness/search/workers.h"
+#include "harness/system/worker_pool.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -85,8 +85,8 @@ class SearchLoop {
     }
     workers_.emplace([&runner](const json::value& request) { return perform_request(runner, request); },
                      runner.isolation() == Runner::Isolation::process_for_each_run
-                         ? Workers::Lifetime::one_request
-                         : Workers::Lifetime::many_requests);
+                         ? WorkerPool::Lifetime::one_request
+                         : WorkerPool::Lifetime::many_requests);
   }
 
   bool run() {
@@ -98,7 +98,7 @@ class SearchLoop {
         start(*std::move(job));
       } else if (pending_.empty()) {
         break;
-      } else if (const std::optional<Workers::Done> done = workers_->wait()) {
+      } else if (const std::optional<WorkerPool::Done> done = workers_->wait()) {
         pending_.at(done->id).second = outcome_of_result(done->result);
       }
       take_outcomes(state_.catalogue.is_repeatable);
@@ -221,7 +221,7 @@ class SearchLoop {
   SearchState& state_;
   Sweep sweep_;
   const std::size_t required_at_start_ = sweep_.required();
-  std::optional<Workers> workers_;
+  std::optional<WorkerPool> workers_;
   std::map<std::size_t, std::pair<Job, std::optional<Outcome>>> pending_;  // by run
   const DurationNs began_ns_ = settings_.elapsed_ns();
   DurationNs shown_ns_ = 0;

@@ -278,8 +278,9 @@ void describe_reach(const VirtualBaseline& baseline, Summary& summary) {
   for (const auto& [topic, input] : baseline.inputs) {
     const auto is_of_topic = [&name = topic](const WrittenRecord& one) { return one.at.topic == name; };
     if (input.is_internal) continue;
-    records = std::max(records, std::ranges::count_if(baseline.first().loaded, is_of_topic) +
-                                    std::ranges::count_if(baseline.first().records, is_of_topic));
+    records =
+        std::max<std::int64_t>(records, std::ranges::count_if(baseline.first().loaded, is_of_topic) +
+                                            std::ranges::count_if(baseline.first().records, is_of_topic));
   }
   if (records > 0 && records <= kLargeInput)
     summary.unseen.push_back(

@@ -1,7 +1,6 @@
 #include "harness/search/parallel_runs.h"
 
 #include <absl/strings/escaping.h>
-#include <sys/mman.h>
 
 #include <boost/pfr/core.hpp>
 #include <cstring>
@@ -9,6 +8,8 @@
 #include <tuple>
 #include <type_traits>
 #include <utility>
+
+#include "harness/system/memory.h"
 
 namespace wt::harness::search {
 namespace {
@@ -93,9 +94,10 @@ auto parts_of(Played& played) {
 
 std::shared_ptr<std::atomic<unsigned>> shared_zero() {
   using Word = std::atomic<unsigned>;
-  void* const page = ::mmap(nullptr, sizeof(Word), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (page == MAP_FAILED) return nullptr;
-  return {std::construct_at(static_cast<Word*>(page), 0U), [](Word* word) { ::munmap(word, sizeof(Word)); }};
+  void* const page = map_for_workers(sizeof(Word));
+  if (page == nullptr) return nullptr;
+  return {std::construct_at(static_cast<Word*>(page), 0U),
+          [](Word* word) { unmap_for_workers(word, sizeof(Word)); }};
 }
 
 }  // namespace
@@ -108,7 +110,7 @@ ParallelRuns::ParallelRuns(Player& player, Play play, std::vector<std::size_t> o
       settings_(settings),
       claimed_(jobs > 1 ? shared_zero() : nullptr),
       workers_([this](const json::value& request) { return play_from_end(request); },
-               Workers::Lifetime::many_requests) {
+               WorkerPool::Lifetime::many_requests) {
   for (std::size_t job = 1; claimed_ && job < std::min(jobs, order_.size()); ++job) workers_.start(job, job);
 }
 
@@ -132,7 +134,7 @@ Played ParallelRuns::take(std::size_t run) {
     if (const std::size_t next = order_[next_own_++]; claim(next)) played_[next] = play_(next);
   }
   while (!played_.contains(run) && workers_.busy() > 0 && !settings_.is_interrupted()) {
-    const std::optional<Workers::Done> done = workers_.wait();
+    const std::optional<WorkerPool::Done> done = workers_.wait();
     for (const json::value& result : done ? items(done->result) : json::array()) {
       std::string bytes;
       absl::Base64Unescape(text_at(result, "played"), &bytes);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/search/player.h"
-#include "harness/search/workers.h"
+#include "harness/system/worker_pool.h"
 
 namespace wt::harness::search {
 
@@ -36,7 +36,7 @@ class ParallelRuns {
   std::shared_ptr<std::atomic<unsigned>> claimed_;  // All processes share it. With one job it is null.
   std::map<std::size_t, Played> played_;
   std::size_t next_own_ = 0;
-  Workers workers_;
+  WorkerPool workers_;
 };
 
 }  // namespace wt::harness::search

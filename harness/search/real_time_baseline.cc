@@ -10,7 +10,7 @@
 #include "harness/search/command_output.h"
 #include "harness/search/real_time_runner.h"
 #include "harness/search/sites.h"
-#include "harness/search/workers.h"
+#include "harness/system/worker_pool.h"
 
 namespace wt::harness::search {
 namespace {
@@ -138,12 +138,12 @@ std::optional<SearchError> RealTimeRunner::perform_all(const std::vector<RealRun
     const RunEnd end = host_.perform(runs.at(index.to_number<std::size_t>()));
     return end_to_json(end, settings_.elapsed_ns() - began_ns);
   };
-  Workers workers(work, Workers::Lifetime::one_request);
+  WorkerPool workers(work, WorkerPool::Lifetime::one_request);
   ends.resize(runs.size());
   for (std::size_t next = 0; next < runs.size() || workers.busy() > 0;) {
-    std::optional<Workers::Done> done;
+    std::optional<WorkerPool::Done> done;
     if (!host_.takes_over_process()) {
-      done = Workers::Done{next, work(next)};
+      done = WorkerPool::Done{next, work(next)};
       ++next;
     } else if (next < runs.size() && workers.busy() < settings_.jobs) {
       if (!workers.start(next, next))

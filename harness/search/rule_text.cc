@@ -3,10 +3,10 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
-#include <fnmatch.h>
 
 #include <utility>
 
+#include "harness/timeline/glob.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -48,7 +48,7 @@ std::string language_of(const std::vector<std::vector<std::string>>& command_lin
     if (arguments.size() > 1 && arguments[1].starts_with("-test.")) return "go";
     const std::string program = arguments[0].substr(arguments[0].rfind('/') + 1);
     for (const auto& [pattern, language] : kPrograms) {
-      if (::fnmatch(pattern, program.c_str(), 0) == 0) return language;
+      if (matches_glob(pattern, program)) return language;
     }
   }
   return "http";

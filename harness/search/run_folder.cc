@@ -1,12 +1,11 @@
 #include "harness/search/run_folder.h"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 
 #include "harness/core/wall_clock.h"
+#include "harness/system/this_process.h"
 #include "harness/traffic/history_reader.h"
 
 namespace wt::harness::search {
@@ -28,7 +27,7 @@ std::vector<std::string> prepare_run_folder(const std::string& run_folder, std::
 }
 
 bool write_plan(const std::string& run_folder, json::object plan, const std::vector<std::string>& variables) {
-  plan["root"] = ::getpid();
+  plan["root"] = process_id();
   plan["variables"] = to_array(variables);
   plan["wall_start_ns"] = system_wall_clock().unix_ns();
   return write_file(run_folder + "/plan.json", json::serialize(plan));
@@ -49,12 +48,13 @@ StatusOr<History> history_of_cluster(const std::string& run_folder, std::size_t 
   if (!history.ok()) return history;
   add_processes(read_file(run_folder + "/checks") + read_file(folder + "/processes"), *history);
   // The cluster's clock may be frozen, and a shared clock is ahead of the recording's file time.
-  struct stat file {};
-  ::stat((folder + "/run.wtj").c_str(), &file);
+  std::error_code ignored;  // The file has just been read.
+  const auto written = std::chrono::file_clock::to_sys(
+      std::chrono::floor<std::chrono::seconds>(fs::last_write_time(folder + "/run.wtj", ignored)));
   history->wall_start_ns = number_at(plan, "wall_start_ns");
-  history->wall_end_ns =
-      std::max<TimeNs>(file.st_mtim.tv_sec * kSecond_ns, history->wall_start_ns + history->end_ns) +
-      kSecond_ns;
+  history->wall_end_ns = std::max<TimeNs>(written.time_since_epoch().count() * kSecond_ns,
+                                          history->wall_start_ns + history->end_ns) +
+                         kSecond_ns;
   return history;
 }
 

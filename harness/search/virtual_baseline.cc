@@ -1,7 +1,6 @@
 // The runs without faults in virtual time.
 #include <absl/cleanup/cleanup.h>
 #include <absl/strings/str_join.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <set>
@@ -17,6 +16,7 @@
 #include "harness/search/sites.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/system/resources.h"
+#include "harness/system/this_process.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -276,7 +276,7 @@ class BaselineMaker {
     constexpr std::uint64_t kCopies = 3;
     constexpr std::uint64_t kLeastJob_bytes = std::uint64_t{256} << 20;
     if (!settings_.may_lower_jobs) return;
-    const std::uint64_t own_bytes = resident_bytes({::getpid()});
+    const std::uint64_t own_bytes = resident_bytes({process_id()});
     const std::uint64_t job_bytes = kLeastJob_bytes + kCopies * (own_bytes + idle_run.memory_bytes);
     state.most_jobs =
         player_.shares_outside() ? 1 : std::max<std::uint64_t>(1, available_memory_bytes() / job_bytes);
@@ -302,7 +302,7 @@ class BaselineMaker {
       script.fault_times_ns = {process::kAfterAnyRun_ns};
     script.is_first = run == 2;
     script.run = run;
-    if (::getpid() == pid_)
+    if (process_id() == pid_)
       show_progress("Run " + std::to_string(run - 1) + " without faults, of about " +
                     std::to_string(kUsualRuns));
     return player_.play(script);
@@ -365,7 +365,7 @@ class BaselineMaker {
   const Settings& settings_;
   std::vector<TimeNs> shared_until_ns_;  // See Script::fault_times_ns.
   std::size_t runs_ = 1;                 // The test may have had this number.
-  const pid_t pid_ = ::getpid();
+  const int pid_ = process_id();
   bool shows_progress_ = false;
   bool is_control_ = false;
 };

@@ -1,19 +1,17 @@
 #include "harness/session/tls_files.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-
 #include <chrono>
 #include <filesystem>
 #include <fstream>
 
+#include "harness/system/files.h"
 #include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 namespace {
 
-bool write_file(const std::string& path, const std::string& text) {
-  std::ofstream file(path, std::ios::trunc);
+bool write_pem_file(const std::filesystem::path& path, const std::string& text) {
+  std::ofstream file(path, std::ios::binary | std::ios::trunc);
   file << text;
   return static_cast<bool>(file.flush());
 }
@@ -22,8 +20,8 @@ constexpr const char* kPrefix = "wavetank-tls-";
 
 // A descriptor that holds the folder; -1 when somebody else does.
 int hold(const std::string& folder) {
-  const int lock = open_own([&folder] { return ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
-  if (lock < 0 || ::flock(lock, LOCK_EX | LOCK_NB) == 0) return lock;
+  const int lock = open_own([&folder] { return open_folder_lock(folder); });
+  if (lock < 0 || try_lock_file(lock)) return lock;
   close_own(lock);
   return -1;
 }
@@ -38,8 +36,8 @@ void remove_left_behind(const std::filesystem::path& place) {
     if (problem || file_time_type::clock::now() - changed < std::chrono::minutes(1)) continue;
     const int lock = hold(entry.path().string());
     if (lock < 0) continue;
+    close_own(lock);  // Windows removes nothing that is open.
     std::filesystem::remove_all(entry.path(), problem);
-    close_own(lock);
   }
 }
 
@@ -49,22 +47,22 @@ StatusOr<std::unique_ptr<TlsFiles>> TlsFiles::write(const Certificates& certific
   std::error_code problem;
   const std::filesystem::path place = std::filesystem::temp_directory_path(problem);
   if (!problem) remove_left_behind(place);
-  std::string folder = place.string() + "/" + kPrefix + "XXXXXX";
-  if (problem || ::mkdtemp(folder.data()) == nullptr) {
+  std::string folder = (place / kPrefix).string() + "XXXXXX";
+  if (problem || !create_unique_folder(folder)) {
     return make_status(StatusCode::kUnavailable, "Cannot create a folder for the certificates.");
   }
   std::unique_ptr<TlsFiles> files(new TlsFiles(folder, hold(folder)));
-  if (!write_file(files->ca(), certificates.ca) ||
-      !write_file(files->client(), certificates.client_key + certificates.client_certificate)) {
+  if (!write_pem_file(files->ca(), certificates.ca) ||
+      !write_pem_file(files->client(), certificates.client_key + certificates.client_certificate)) {
     return make_status(StatusCode::kUnavailable, "Cannot write the certificates to '" + folder + "'.");
   }
   return files;
 }
 
 TlsFiles::~TlsFiles() {
+  if (lock_ >= 0) close_own(lock_);
   std::error_code ignored;
   std::filesystem::remove_all(folder_, ignored);
-  if (lock_ >= 0) close_own(lock_);
 }
 
 }  // namespace wt::harness

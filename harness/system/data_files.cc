@@ -1,7 +1,5 @@
 #include "harness/system/data_files.h"
 
-#include <unistd.h>
-
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -12,6 +10,7 @@
 #include "harness/journal/json_access.h"
 #include "harness/journal/text_file.h"
 #include "harness/system/bare_load_note.h"
+#include "harness/system/files.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
@@ -36,15 +35,6 @@ json::object response_in(const std::string& text) {
 // Keeps the code of an error response, and says what has failed.
 json::object with_context(const std::string& context, const json::object& response) {
   return file_error(json_access::text_at(response.at("error"), "code"), context + error_message_in(response));
-}
-
-bool write_whole(int descriptor, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno != EINTR) return false;
-    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
 }
 
 }  // namespace
@@ -118,7 +108,7 @@ json::object write_page(int descriptor, const std::string& name, const std::stri
   if (page.contains("error")) return with_context(context, page);
   const json::string* const data = json_access::member(page, "data").if_string();
   if (data == nullptr) return file_error("stopped", context + "The response is not that of a cluster.");
-  if (!write_whole(descriptor, cluster::view(*data)))
+  if (!write_to_file(descriptor, cluster::view(*data)))
     return file_error("invalid_argument", context + std::strerror(errno) + ".");
   total_bytes += data->size();
   page.erase("data");

@@ -59,6 +59,9 @@ class DumpFile {
                               const TransferProgress& progress = nullptr);
 
  private:
+  static constexpr const char* kLockSuffix = ".wavetank-lock";
+  static constexpr const char* kInUse = "another cluster is using it, and saves its own data there";
+
   explicit DumpFile(std::string path) : path_(std::move(path)) {}
   Status lock();
   Status claim_existing();

@@ -1,8 +1,8 @@
 // A recording that goes to a file.
 //
-// The file is mapped, a window at a time: writing an entry is a copy in memory and no call of the system, and
-// what was written is in the file also when the process is killed. Behind it the file has zeros until it is
-// closed.
+// On Linux the file is mapped, a window at a time: writing an entry is a copy in memory and no call of the
+// system, and what was written is in the file also when the process is killed. Behind it the file has zeros
+// until it is closed.
 #pragma once
 
 #include <memory>

@@ -3,9 +3,6 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -16,6 +13,8 @@
 #include <map>
 #include <system_error>
 
+#include "harness/system/environment.h"
+#include "harness/system/files.h"
 #include "harness/system/test_run.h"
 #include "harness/timeline/text.h"
 #include "sim/kernel/hash.h"
@@ -41,23 +40,9 @@ std::uintmax_t kept_limit_bytes() {
   return std::uintmax_t{limit_mib} << 20;
 }
 
-// Everybody can write to the folder for temporary files, so another user may have taken the name.
-std::filesystem::path private_recordings_folder(std::error_code& error) {
-  std::filesystem::path folder =
-      std::filesystem::temp_directory_path(error) / absl::StrCat("wavetank-recordings-", ::geteuid());
-  if (error) return folder;
-  struct stat found {};
-  if ((::mkdir(folder.c_str(), S_IRWXU) != 0 && errno != EEXIST) || ::lstat(folder.c_str(), &found) != 0) {
-    error.assign(errno, std::generic_category());
-  } else if (!S_ISDIR(found.st_mode) || found.st_uid != ::geteuid()) {
-    error = std::make_error_code(std::errc::permission_denied);
-  }
-  return folder;
-}
-
 std::filesystem::path recordings_folder(const std::string& given, std::error_code& error) {
-  const char* const chosen = given.empty() ? std::getenv("WAVETANK_RECORDINGS") : given.c_str();
-  if (chosen == nullptr || *chosen == '\0') return private_recordings_folder(error);
+  const std::string chosen = given.empty() ? environment_variable("WAVETANK_RECORDINGS") : given;
+  if (chosen.empty()) return private_folder("wavetank-recordings", error);
   std::filesystem::path folder = std::filesystem::absolute(chosen, error);
   if (!error) std::filesystem::create_directories(folder, error);
   return folder;
@@ -78,16 +63,12 @@ bool is_kept_name(const std::string& name) {
 
 // The file is new, so nobody else who can write to the folder has chosen where it leads.
 std::error_code write_kept_file(std::string& pattern, std::string_view bytes) {
-  const int descriptor = ::mkostemps(pattern.data(), static_cast<int>(kKeptSuffix.size()), O_CLOEXEC);
+  const int descriptor = create_unique_file(pattern, kKeptSuffix.size());
   if (descriptor < 0) return {errno, std::generic_category()};
-  int error = 0;
-  while (!bytes.empty() && error == 0) {
-    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
-    if (written >= 0) bytes.remove_prefix(static_cast<std::size_t>(written));
-    if (written < 0 && errno != EINTR) error = errno;
-  }
-  if (::close(descriptor) != 0 && error == 0) error = errno;
-  if (error != 0) ::unlink(pattern.c_str());
+  int error = write_to_file(descriptor, bytes) ? 0 : errno;
+  if (!close_file(descriptor) && error == 0) error = errno;
+  std::error_code ignored;
+  if (error != 0) std::filesystem::remove(pattern, ignored);
   return {error, std::generic_category()};
 }
 

@@ -2,9 +2,10 @@
 #pragma once
 
 #include <cstdint>
-#include <cstdlib>
 #include <filesystem>
 #include <string>
+
+#include "harness/system/files.h"
 
 namespace wt::harness {
 
@@ -15,8 +16,8 @@ class Scratch {
     std::error_code error;
     const std::filesystem::path parent = std::filesystem::canonical(
         place.empty() ? std::filesystem::temp_directory_path(error) : place, error);
-    path_ = parent / ("wavetank-" + purpose + "-XXXXXX");
-    if (error || ::mkdtemp(path_.data()) == nullptr) path_.clear();
+    path_ = (parent / ("wavetank-" + purpose + "-XXXXXX")).string();
+    if (error || !create_unique_folder(path_)) path_.clear();
   }
   Scratch(const Scratch&) = delete;
   Scratch& operator=(const Scratch&) = delete;

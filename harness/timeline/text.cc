@@ -88,12 +88,20 @@ std::string shell_quoted(std::string_view text) {
   return "$'" + escaped(absl::StrReplaceAll(word, {{"\\", "\\\\"}, {"'", "\\'"}}), TextForm::shell) + "'";
 }
 
+std::string shell_line(const std::vector<std::string>& words) {
+  std::string line;
+  for (const std::string& word : words) {
+    const bool is_plain = !word.empty() && std::ranges::all_of(word, [](unsigned char letter) {
+      return absl::ascii_isalnum(letter) ||
+             std::string_view("_-./:=,").find(static_cast<char>(letter)) != std::string_view::npos;
+    });
+    line += (line.empty() ? "" : " ") + (is_plain ? word : shell_quoted(word));
+  }
+  return line;
+}
+
 std::string resume_command(std::string_view recording) {
-  const bool is_plain = std::ranges::all_of(recording, [](char letter) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(letter)) ||
-           std::string_view("_-./").find(letter) != std::string_view::npos;
-  });
-  return "wavetank serve --resume " + (is_plain ? std::string(recording) : shell_quoted(recording));
+  return shell_line({"wavetank", "serve", "--resume", std::string(recording)});
 }
 
 std::string string_literal(std::string_view text) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/kernel/time.h"
 
@@ -21,6 +22,8 @@ std::string printable_lines(std::string_view text);
 std::string xml_escaped(std::string_view text);
 // Returns one word for a shell. A text that is not printable gets the form $'…'.
 std::string shell_quoted(std::string_view text);
+// Quotes only the words that need it.
+std::string shell_line(const std::vector<std::string>& words);
 // Returns the command line that serves the cluster of a recording.
 std::string resume_command(std::string_view recording);
 // Returns a string literal that means the same in C++, Go, Java, JavaScript, JSON and Python. A byte that is

@@ -21,7 +21,7 @@ json::value parse_or_null(const std::string& text) {
 }
 
 std::string read_file(const std::string& path) {
-  const std::ifstream file(path, std::ios::binary);
+  const std::ifstream file(std::filesystem::path(path), std::ios::binary);
   std::ostringstream text;
   text << file.rdbuf();
   return text.str();
@@ -32,10 +32,12 @@ bool write_file(const std::string& path, const std::string& text) {
   std::error_code error;
   const bool exists = std::filesystem::exists(std::filesystem::symlink_status(path, error));
   const std::string scratch = exists ? path : path + ".new";
-  std::ofstream file(scratch, std::ios::binary | std::ios::trunc);
+  std::ofstream file(std::filesystem::path(scratch), std::ios::binary | std::ios::trunc);
   file << text;
   file.close();
-  return file.good() && (exists || std::rename(scratch.c_str(), path.c_str()) == 0);
+  if (!file.good() || exists) return file.good();
+  std::filesystem::rename(scratch, path, error);
+  return !error;
 }
 
 }  // namespace wt::harness::traffic

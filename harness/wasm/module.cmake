@@ -7,7 +7,8 @@ file(GLOB traffic CONFIGURE_DEPENDS traffic/*.cc)
 list(APPEND shared ${traffic} oracle/habits.cc oracle/roles.cc oracle/sides.cc session/client_warnings.cc)
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
             cli/periodic_save.cc cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc
-            system/bare_load_note.cc system/data_files.cc system/memory_sink.cc)
+            system/bare_load_note.cc system/data_files.cc system/environment.cc system/files.cc system/ip_address.cc
+            system/memory_sink.cc)
 wt_unity_build(wt_shared)
 wt_precompile(wt_shared cluster)
 target_link_libraries(wt_shared PUBLIC wt_session_core)

@@ -10,7 +10,8 @@
 #include "harness/cli/scenario_arguments.h"
 #include "harness/config/key_sets.h"
 #include "harness/config/key_stores.h"
-#include "harness/journal/json_access.h"
+#include "harness/core/command_effects.h"
+#include "harness/system/signals.h"
 #include "sim/cluster/key_store_configs.h"
 
 namespace wt::harness {
@@ -39,11 +40,6 @@ Status needs_native(const std::string& what, const char* reason) {
                                   ". This is the WebAssembly module; the container image has that program."));
 }
 
-bool signals_client(const boost::json::value& rule) {
-  const std::string action = json_access::text_at(rule, "action");
-  return action == "kill_client" || action == "kill_client_after" || action == "pause_client";
-}
-
 std::string without_effect(const std::string& name, const char* what) {
   return absl::StrCat("The broker config '", name,
                       "' has no effect, because the WebAssembly module reads no ", what, ".");
@@ -68,11 +64,7 @@ Status wasm::check_serve(const cli::ServeArguments& arguments) {
 }
 
 Status wasm::check_request(const std::string& request) {
-  if (request.find("add_rule") == std::string::npos) return ok_status();
-  const StatusOr<boost::json::object> rule = cluster::parse_object(request);
-  if (!rule.ok() || json_access::text_at(*rule, "do") != "add_rule") return ok_status();
-  const boost::json::array& steps = json_access::items(json_access::member(*rule, "steps"));
-  if (!signals_client(*rule) && std::none_of(steps.begin(), steps.end(), signals_client)) return ok_status();
+  if (!adds_rule_for_process(request)) return ok_status();
   return needs_native("A rule that kills or pauses a client", "it looks up the process of a connection");
 }
 
@@ -99,6 +91,11 @@ void cli::add_scenario_commands(CLI::App& app, Arguments& /*out*/) {
 
 Status cli::take_scenario_command(const CLI::App& /*app*/, Arguments& /*out*/) {
   return ok_status();
+}
+
+// Signals reach only the module's host.
+bool is_interrupted_by_signal() {
+  return false;
 }
 
 void take_key_set(cluster::ClusterOptions& options, const std::string& name, const std::string& url) {

@@ -13,7 +13,9 @@
 
 #include "wavetank/bound_members.h"
 
+#ifndef WAVETANK_API  // The build of the DLL defines it.
 #define WAVETANK_API __attribute__((visibility("default")))
+#endif
 
 // Where two releases contradict each other, -DWAVETANK_COMPAT=3 or 4 chooses the way of 0.3.0 or 0.4.0
 // (docs/reference/releases.md). All sources of a program need the same value.

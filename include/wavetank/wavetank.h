@@ -15,7 +15,9 @@
 extern "C" {
 #endif
 
+#ifndef WT_API /* The build of the DLL defines it. */
 #define WT_API __attribute__((visibility("default")))
+#endif
 
 typedef struct wt_cluster wt_cluster;
 

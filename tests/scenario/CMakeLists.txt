@@ -17,7 +17,7 @@ wt_label(merge scenario.seeds scenario.replicated_seeds)
 wt_label(sweeps scenario.sweep)
 # Exit code 77: there is no kcat here.
 find_package(Python3 COMPONENTS Interpreter)
-if(Python3_FOUND)
+if(Python3_FOUND AND NOT WIN32)
   add_test(NAME scenario.profiles COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/all_profiles.py
                                           $<TARGET_FILE:wavetank> ${CMAKE_SOURCE_DIR}/scenarios)
   set_tests_properties(scenario.profiles PROPERTIES LABELS scenario TIMEOUT 900)

@@ -29,13 +29,22 @@ ROWS = [
     # what a host without threads and sockets lacks
     ("harness/core/a.cc", "portable", 1, "#include <thread>\n", "#include <atomic>\n"),
     ("harness/control/a.cc", "portable", 1, "#include <future>\n", "#include <functional>\n"),
-    ("harness/journal/a.cc", "portable", 1, "#include <mutex>\n", "#include <sys/stat.h>\n"),
+    ("harness/journal/a.cc", "portable", 1, "#include <mutex>\n", "#include <fstream>\n"),
     ("harness/timeline/a.cc", "portable", 1, "#include <sys/socket.h>\n", "#include <string>\n"),
     ("harness/simulation/a.cc", "portable", 1, "#include <netinet/in.h>\n", "#include <string>\n"),
     ("harness/report/a.cc", "portable", 1, "#include <boost/asio/post.hpp>\n", "#include <boost/json.hpp>\n"),
     ("harness/core/a.cc", "portable", 1, "#include <openssl/ssl.h>\n", '#include "sim/formats/crypto/crypto.h"\n'),
     ("sim/registry/a.cc", "portable", 1, "#include <openssl/evp.h>\n", '#include "sim/formats/crypto/crypto.h"\n'),
     ("sim/formats/crypto/openssl.cc", "portable", 1, "#include <pthread.h>\n", "#include <openssl/evp.h>\n"),
+    # what macOS and Windows lack
+    ("harness/http/a.cc", "layers", 1, '#include "harness/search/b.h"\n', '#include "harness/session/b.h"\n'),
+    ("harness/campaign/a.cc", "systems", 1, '#include "harness/process/b.h"\n', '#include "harness/services/b.h"\n'),
+    ("harness/api/a.cc", "systems", 1, '#include "harness/skip/b.h"\n', '#include "harness/session/agent.h"\n'),
+    ("harness/cli/a.cc", "systems", 1, '#include "harness/launch/b.h"\n', '#include "harness/system/child.h"\n'),
+    ("harness/cli/a.cc", "systems", 1, '#include "harness/system/posix/b.h"\n', "#include <csignal>\n"),
+    ("harness/system/a.cc", "systems", 1, '#include "harness/system/linux/b.h"\n', "#include <unistd.h>\n"),
+    ("harness/search/a.cc", "systems", 1, "#include <unistd.h>\n", "#include <absl/strings/match.h>\n"),
+    ("harness/gateway/a.cc", "systems", 1, "#if defined(__clang__) && _WIN32\n", "#if defined(__clang__)\n"),
     # determinism
     ("sim/a/a.cc", "clock", 1, "auto t = std::chrono::steady_clock::now();\n", "auto t = kernel.now_ns(); // steady_clock\n"),
     ("sim/a/a.cc", "clock", 1, "auto t = time(nullptr);\n", "auto t = entry.time(); process.time();\n"),

@@ -9,6 +9,7 @@
 #include "harness/cli/program/small_objects.h"
 #include "harness/cli/test_command.h"
 #include "harness/system/test_run.h"
+#include "harness/system/this_process.h"
 
 using wt::harness::cli::Arguments;
 
@@ -66,6 +67,7 @@ static bool has_known_compat() {
 }
 
 int main(int argc, char** argv) {
+  wt::harness::prepare_standard_streams();
   if (!has_known_compat()) {
     std::fputs(
         "wavetank: WAVETANK_COMPAT must be 3 for version 0.3.0 and earlier ones, or 4 for version 0.4.0.\n",

@@ -5,10 +5,7 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
-#include <signal.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,6 +16,9 @@
 #include <map>
 #include <sstream>
 #include <string_view>
+
+#include "harness/system/files.h"
+#include "harness/system/posix/spawn.h"
 
 namespace wt::harness {
 namespace {
@@ -104,12 +104,6 @@ std::uint64_t inode_from_tables(const TcpEnds& ends) {
     }
   }
   return 0;
-}
-
-std::vector<char*> exec_list(const std::vector<std::string>& texts) {
-  std::vector<char*> list(texts.size() + 1, nullptr);
-  for (std::size_t i = 0; i < texts.size(); ++i) list[i] = const_cast<char*>(texts[i].c_str());
-  return list;
 }
 
 std::vector<std::string> arguments_of(int pid) {
@@ -219,25 +213,22 @@ std::optional<Launch> shell_launch(const std::string& command, const std::string
 }
 
 int start_process(const Launch& launch, const std::string& output) {
-  constexpr unsigned kCloseOnExec = 4;  // CLOSE_RANGE_CLOEXEC, which older headers lack
-  const std::vector<char*> arguments = exec_list(launch.arguments);
-  const std::vector<char*> environment = exec_list(launch.environment);
-  const int child = ::fork();
-  if (child != 0) return child;
-  // The parent has threads, so only system calls are safe from here on.
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  sigset_t none;
-  sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::signal(SIGPIPE, SIG_DFL);
-  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-  if (!output.empty())
-    ::dup2(::open(output.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, S_IRUSR | S_IWUSR),
-           STDERR_FILENO);
-  ::dup2(STDERR_FILENO, STDOUT_FILENO);
-  ::syscall(SYS_close_range, 3U, ~0U, kCloseOnExec);
-  if (::chdir(launch.folder.c_str()) == 0) ::fexecve(*launch.program, arguments.data(), environment.data());
-  ::_exit(127);
+  const int file = output.empty() ? -1 : open_file(output, O_WRONLY | O_CREAT | O_APPEND);
+  const int stream = file < 0 ? STDERR_FILENO : file;
+  const int child = start_program({.arguments = launch.arguments,
+                                   .environment = launch.environment,
+                                   .descriptors = {{STDOUT_FILENO, stream}, {STDERR_FILENO, stream}},
+                                   .folder = launch.folder,
+                                   .has_own_group = false,
+                                   .keeps_ignored_signals = true,
+                                   .open_program = *launch.program});
+  if (file >= 0) ::close(file);
+  return child;
+}
+
+std::string own_program() {
+  std::error_code ignored;
+  return fs::read_symlink("/proc/self/exe", ignored).string();
 }
 
 std::optional<TcpEnds> ends_of(int descriptor) {

@@ -30,6 +30,8 @@ bool descends_from(int pid, int root);
 int origin_of(int pid);
 // Returns the id that the kernel has given out last, or 0 where it does not tell.
 int newest_pid();
+// Returns the path of this program.
+std::string own_program();
 
 // All that is needed to start a process again.
 struct Launch {

@@ -6,6 +6,7 @@
 #include <benchmark/benchmark.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <unistd.h>
 
 #include <thread>
 
@@ -27,10 +28,10 @@ double thread_cpu_us() {
 // A bare responder: what one thread can reach at most.
 class BareEcho {
  public:
-  BareEcho() : listener_(*Listener::bind(0, "127.0.0.1", 0)), stop_(::eventfd(0, EFD_CLOEXEC)) {
+  BareEcho() : listener_(*bind_socket("127.0.0.1", 0)), stop_(::eventfd(0, EFD_CLOEXEC)) {
     epoll_ = ::epoll_create1(EPOLL_CLOEXEC);
-    ::listen(listener_->descriptor(), 128);
-    watch(listener_->descriptor());
+    ::listen(listener_, 128);
+    watch(listener_);
     watch(stop_);
     thread_ = std::thread([this] { run(); });
   }
@@ -42,8 +43,9 @@ class BareEcho {
     thread_.join();
     ::close(epoll_);
     ::close(stop_);
+    close_socket(listener_);
   }
-  std::uint16_t port() const { return listener_->port(); }
+  std::uint16_t port() const { return port_of_socket(listener_); }
   double cpu_us() const { return cpu_us_.load(); }
 
  private:
@@ -61,8 +63,8 @@ class BareEcho {
       for (int i = 0; i < count; ++i) {
         const int descriptor = events[static_cast<std::size_t>(i)].data.fd;
         if (descriptor == stop_) return;
-        if (descriptor == listener_->descriptor()) {
-          watch(listener_->accept());
+        if (descriptor == listener_) {
+          watch(accept_socket(listener_));
           continue;
         }
         const ssize_t got = ::recv(descriptor, buffer.data(), buffer.size(), 0);
@@ -76,7 +78,7 @@ class BareEcho {
     }
   }
 
-  std::unique_ptr<Listener> listener_;
+  int listener_;
   int stop_;
   int epoll_ = -1;
   std::atomic<double> cpu_us_ = 0;

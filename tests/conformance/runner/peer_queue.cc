@@ -1,5 +1,7 @@
 #include "tests/conformance/runner/peer_queue.h"
 
+#ifdef __linux__
+
 #include <linux/inet_diag.h>
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
@@ -45,3 +47,11 @@ std::size_t unread_by_peer_bytes(int descriptor) {
 }
 
 }  // namespace wt::conformance
+
+#else
+
+std::size_t wt::conformance::unread_by_peer_bytes(int /*descriptor*/) {
+  return 0;
+}
+
+#endif

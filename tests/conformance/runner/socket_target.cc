@@ -1,6 +1,7 @@
 #include "tests/conformance/runner/socket_target.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
@@ -40,7 +41,8 @@ int connect_to(const Address& address, const std::string& source_address) {
   if (getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found) != 0) return -1;
   int fd = -1;
   for (const addrinfo* at = found; at != nullptr && fd < 0; at = at->ai_next) {
-    fd = socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    fd = socket(at->ai_family, SOCK_STREAM, 0);
+    if (fd >= 0) fcntl(fd, F_SETFD, FD_CLOEXEC);
     if (fd >= 0 && (!bind_to(fd, source_address) || connect(fd, at->ai_addr, at->ai_addrlen) != 0)) {
       ::close(fd);
       fd = -1;

@@ -1,9 +1,5 @@
 #include "tests/conformance/sockets/program_target.h"
 
-#include <arpa/inet.h>
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -17,6 +13,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "harness/journal/json_access.h"
+#include "harness/system/environment.h"
+#include "harness/system/posix/spawn.h"
+#include "harness/system/sockets.h"
 #include "sim/kafka/server/listeners.h"
 #include "sim/network/http_server.h"
 
@@ -55,22 +54,17 @@ std::string read_from(int descriptor, bool one_line) {
 }
 
 // Returns the first line of output. Standard error is dropped, because rows provoke warnings.
-std::string spawn_server(std::vector<std::string> words, pid_t& process) {
-  std::vector<char*> arguments(words.size() + 1);
-  for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
+std::string spawn_server(const std::vector<std::string>& words, pid_t& process) {
   std::array<int, 2> ends{};
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  const bool has_pipe = ::pipe2(ends.data(), O_CLOEXEC) == 0;
-  posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-  // The connections of other rows must end when those rows close them.
-  posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-  if (!has_pipe || posix_spawnp(&process, arguments[0], &actions, nullptr, arguments.data(), environ) != 0) {
+  process =
+      ::pipe(ends.data()) != 0
+          ? -1
+          : harness::start_program(
+                {words[0], words, harness::environment_with({}), {{STDOUT_FILENO, ends[1]}}, "", false});
+  if (process < 0) {
     std::cerr << "conformance: cannot start " << words[0] << "\n";
     std::_Exit(2);
   }
-  posix_spawn_file_actions_destroy(&actions);
   ::close(ends[1]);
   std::string line = read_from(ends[0], true);
   ::close(ends[0]);
@@ -130,15 +124,10 @@ absl::StatusOr<json::object> ProgramTarget::call(std::string_view route, const j
   const std::string request =
       absl::StrCat(std::string(route), " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n",
                    "Content-Length: ", text.size(), "\r\n\r\n", text);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(static_cast<std::uint16_t>(control_.port));
-  ::inet_pton(AF_INET, control_.host.c_str(), &address.sin_addr);
-  const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const bool is_sent = ::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
-                       ::send(socket, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);
-  const std::string response = is_sent ? read_from(socket, false) : "";
-  ::close(socket);
+  const absl::StatusOr<int> socket = harness::connect_socket(control_.host, std::to_string(control_.port), 0);
+  const std::string response =
+      socket.ok() && harness::send_whole(*socket, request) ? read_from(*socket, false) : "";
+  if (socket.ok()) harness::close_socket(*socket);
   const std::size_t head_end = response.find("\r\n\r\n");
   if (head_end == std::string::npos) return absl::UnavailableError("the control API does not respond");
   absl::StatusOr<json::object> fields = cluster::parse_object(response.substr(head_end + 4));

@@ -17,7 +17,8 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
 HARNESS = HARNESS_CORE + ["system", "gateway", "config", "traffic", "oracle", "session", "http", "skip", "faults",
                           "readers", "services", "process", "search", "api", "judge", "campaign", "agent",
-                          "process_api", "rdkafka", "scenario", "fuzzer", "convert", "launch", "cli", "wasm"]
+                          "process_api", "rdkafka", "scenario", "fuzzer", "convert", "launch", "cli", "refusals",
+                          "wasm"]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
 ONLY = {"traffic": {"journal", "simulation"}, "oracle": {"traffic", "timeline"}}
 # It is a library of its own, which sees only this header of the other one.

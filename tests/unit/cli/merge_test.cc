@@ -23,7 +23,7 @@ class Parts {
   int merge() const { return merge_parts(arguments_); }
 
  private:
-  std::string folder_ = std::filesystem::temp_directory_path() / "wavetank-merge-test";
+  std::string folder_ = (std::filesystem::temp_directory_path() / "wavetank-merge-test").string();
   FuzzArguments arguments_;
 };
 

@@ -1,5 +1,5 @@
 // Work in processes that may die.
-#include "harness/fuzzer/workers.h"
+#include "harness/fuzzer/share_out.h"
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>

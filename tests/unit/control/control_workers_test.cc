@@ -34,6 +34,7 @@ TEST_CASE("work is done by as many threads as it takes at once, and no more than
   CHECK(busy == 10);
   CHECK(seen.size() == 3);
 
+#ifdef __linux__
   const auto is_asleep = [](pid_t thread) {
     std::string status;
     std::getline(std::ifstream("/proc/self/task/" + std::to_string(thread) + "/stat"), status);
@@ -52,4 +53,5 @@ TEST_CASE("work is done by as many threads as it takes at once, and no more than
   }
   workers.join();
   CHECK(seen.size() == 1);
+#endif
 }

@@ -1,14 +1,11 @@
 // The control API over real sockets: limits, malformed and slow clients, several at a time.
 #include "harness/http/http_server.h"
 
-#include <arpa/inet.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <atomic>
 #include <chrono>
 #include <thread>
 
+#include "harness/system/sockets.h"
 #include "tests/catch.h"
 
 namespace http_server_test {
@@ -71,35 +68,21 @@ class SlowBackend final : public ControlBackend {
 
 class RawClient {
  public:
-  explicit RawClient(std::uint16_t port) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
-    sockaddr_in peer{};
-    peer.sin_family = AF_INET;
-    peer.sin_port = htons(port);
-    inet_pton(AF_INET, "127.0.0.1", &peer.sin_addr);
-    const timeval limit{20, 0};
-    setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-    REQUIRE(::connect(socket_, reinterpret_cast<sockaddr*>(&peer), sizeof peer) == 0);
-  }
+  explicit RawClient(std::uint16_t port)
+      : socket_(connect_socket("127.0.0.1", std::to_string(port), 20'000).value()) {}
   RawClient(const RawClient&) = delete;
   RawClient& operator=(const RawClient&) = delete;
-  ~RawClient() { ::close(socket_); }
+  ~RawClient() { close_socket(socket_); }
 
-  bool send(std::string_view text) {
-    while (!text.empty()) {
-      const ssize_t sent = ::send(socket_, text.data(), text.size(), MSG_NOSIGNAL);
-      if (sent <= 0) return false;
-      text.remove_prefix(static_cast<std::size_t>(sent));
-    }
-    return true;
-  }
+  bool send(std::string_view text) { return send_whole(socket_, text); }
   // Until the text was seen, or the connection ended.
   std::string read_until(std::string_view wanted) {
     std::string all;
-    char piece[4096];
+    std::uint8_t piece[4096];
     while (wanted.empty() || all.find(wanted) == std::string::npos) {
-      const ssize_t got = ::recv(socket_, piece, sizeof piece, 0);
+      const std::ptrdiff_t got = receive_some(socket_, piece);
       if (got <= 0) break;
-      all.append(piece, static_cast<std::size_t>(got));
+      all.append(piece, piece + got);
     }
     return all;
   }
@@ -145,7 +128,7 @@ TEST_CASE("what is no HTTP is answered 400 or dropped, and the next client is se
   for (const char* text : wrong) {
     RawClient client(rig.server->port());
     client.send(text);
-    ::usleep(1000);
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
     INFO(text);
     if (std::string_view(text).find("\r\n\r\n") != std::string_view::npos) {
       CHECK(client.read_all().find("HTTP/1.1 400") == 0);
@@ -269,10 +252,11 @@ TEST_CASE("whoever waits for a rule holds up nobody, and is missed when it goes"
     waiting.push_back(std::make_unique<RawClient>(rig.server->port()));
     waiting.back()->send("GET /v1/rules/1/wait?hits=1 HTTP/1.1\r\nHost: x\r\n\r\n");
   }
-  while (rig.backend.waiting() < 8) ::usleep(1000);
+  while (rig.backend.waiting() < 8) std::this_thread::sleep_for(std::chrono::milliseconds(1));
   CHECK(rig.answers());
   waiting.resize(5);
-  for (int i = 0; i < 60'000 && rig.backend.gone_clients() < 3; ++i) ::usleep(1000);
+  for (int i = 0; i < 60'000 && rig.backend.gone_clients() < 3; ++i)
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
   CHECK(rig.backend.end_waits() == 3);
   for (const auto& client : waiting) CHECK(client->read_until("hit").find("HTTP/1.1 200") == 0);
 }
@@ -286,7 +270,7 @@ TEST_CASE("half requests do not close the door to whole ones") {
     half.push_back(std::make_unique<RawClient>(rig.server->port()));
     half.back()->send("GET /");
   }
-  ::usleep(10'000);
+  std::this_thread::sleep_for(std::chrono::milliseconds(10));
   for (int i = 0; i < 3; ++i) CHECK(rig.answers());
   CHECK(half.front()->read_all().empty());  // the first had to go
   half.back()->send("v1/status HTTP/1.1\r\nHost: x\r\n\r\n");

@@ -1,6 +1,5 @@
 // What happens between real sockets and the cluster: requests queued behind others, limits of a broker, and
 // a run with everything in it, recorded and replayed.
-#include <sys/socket.h>
 
 #include <chrono>
 #include <filesystem>

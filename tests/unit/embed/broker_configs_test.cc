@@ -208,8 +208,10 @@ TEST_CASE("values are trimmed and validated as a broker does it") {
   SessionOptions single;
   single.cluster.single_replica = true;
   CHECK_FALSE(apply_broker_config(single, "min.insync.replicas", "2").ok());
+#ifndef _WIN32
   CHECK(apply_config_file(single, "/dev/null").ok());
   CHECK(single.cluster.warnings.contains("/dev/null"));
+#endif
   CHECK_THAT(refusal("node.id", "one"), Contains("Not a number"));
   CHECK_THAT(refusal("log.retention.msec", "1"), Contains("no broker config"));
   CHECK_THAT(refusal("retention.ms", "1"), Contains("'log.retention.ms'"));
@@ -477,7 +479,7 @@ TEST_CASE("the schema registry and Pulsar's ports can be turned off") {
 
 TEST_CASE("a huge file is rejected by its size, and a stream when it reaches the limit") {
   const std::string path =
-      std::filesystem::temp_directory_path() / ("wavetank-huge-" + std::to_string(::getpid()));
+      (std::filesystem::temp_directory_path() / ("wavetank-huge-" + std::to_string(::getpid()))).string();
   std::ofstream(path) << "x";
   std::filesystem::resize_file(path, kMostTextFile_bytes + 1);
   CHECK_THAT(std::string(message_of(check_text_size(path))), Contains("256 MiB"));
@@ -485,7 +487,7 @@ TEST_CASE("a huge file is rejected by its size, and a stream when it reaches the
   tls.certificate_file = tls.key_file = path;
   CHECK_THAT(std::string(message_of(TlsContext::create(tls).status())), Contains("16 MiB"));
   std::filesystem::remove(path);
-  std::ifstream endless("/dev/zero");
+  std::istringstream endless(std::string(4 << 20, '\0'));
   TextReader reader(endless, 2 << 20);
   std::string line;
   REQUIRE(reader.next_line(line));
@@ -509,7 +511,7 @@ TEST_CASE("a heartbeat interval that cannot keep a broker's session raises a war
 
 TEST_CASE("a file can set the rack of one broker") {
   const std::filesystem::path path =
-      std::filesystem::temp_directory_path() / ("wavetank-racks-" + std::to_string(getpid()));
+      (std::filesystem::temp_directory_path() / ("wavetank-racks-" + std::to_string(getpid()))).string();
   std::ofstream(path) << "1:broker.rack=a\n2\\:broker.rack = b\n3:broker.rack: c\n";
   SessionOptions options;
   options.cluster.brokers = 3;

@@ -19,7 +19,8 @@ namespace {
 struct RecordedCampaign {
   RecordedCampaign() {
     campaign.recording_folder =
-        std::filesystem::temp_directory_path() / ("wavetank-explain-test-" + std::to_string(::getpid()));
+        (std::filesystem::temp_directory_path() / ("wavetank-explain-test-" + std::to_string(::getpid())))
+            .string();
   }
   RecordedCampaign(const RecordedCampaign&) = delete;
   RecordedCampaign& operator=(const RecordedCampaign&) = delete;
@@ -111,7 +112,7 @@ TEST_CASE("A failure without a timeline says why") {
              Catch::Contains("did not fail in the same way"));
   CHECK(recorded.recordings() == 0);
   sim::Campaign unwritable;
-  unwritable.recording_folder = "/dev/null/recordings";
+  unwritable.recording_folder = WT_SOURCE_DIR "/LICENSE/recordings";
   CHECK_THAT(unwritable.run_with([](sim::Run& run) { run.expect(false, "always"); }, {}).report(),
              Catch::Contains("no recording can be created in '/dev/null/recordings'"));
 }

@@ -9,7 +9,7 @@
 
 TEST_CASE("a dump starts another cluster, whose recording replays without the file") {
   const std::string stem =
-      std::filesystem::temp_directory_path() / ("wavetank-data-" + std::to_string(::getpid()));
+      (std::filesystem::temp_directory_path() / ("wavetank-data-" + std::to_string(::getpid()))).string();
   const std::string file = stem + ".jsonl";
   const std::string value(300'000, 'v');
   wavetank::Options options;

@@ -5,6 +5,7 @@
 
 #include "harness/cli/demo_client.h"
 #include "tests/catch.h"
+#include "tests/unit/gateway/client.h"
 #include "wavetank/api.h"
 
 namespace embed_cluster_test {
@@ -172,8 +173,9 @@ TEST_CASE("the timeline and the live page are there unless they are turned off")
   CHECK(wavetank::failure_timelines() == sim.timeline());
   const std::string url = sim.page_url();
   CHECK(sim.page_url() == url);
-  const std::string command = "curl -sf " + url + "/v1/story | grep -q 'broker 2'";
-  CHECK(std::system(command.c_str()) == 0);
+  wt::harness::Client browser(static_cast<std::uint16_t>(std::stoi(url.substr(url.rfind(':') + 1))));
+  browser.send_raw("GET /v1/story HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n");
+  CHECK_THAT(browser.receive_raw(1 << 20), Catch::Contains("200 OK") && Catch::Contains("broker 2"));
 
   options.timeline = false;
   const wavetank::Cluster quiet(options);

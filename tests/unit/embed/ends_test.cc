@@ -1,6 +1,8 @@
 // How a cluster ends: while others are in its calls, in a forked child, and before it has begun.
+#ifndef _WIN32
 #include <sys/wait.h>
 #include <unistd.h>
+#endif
 
 #include <future>
 
@@ -23,7 +25,7 @@ wavetank::Options one_broker() {
   return options;
 }
 
-std::uint16_t port_of(const Cluster& sim) {
+[[maybe_unused]] std::uint16_t port_of(const Cluster& sim) {
   const std::string address = sim.kafka_bootstrap();
   return static_cast<std::uint16_t>(std::stoi(address.substr(address.rfind(':') + 1)));
 }
@@ -72,6 +74,7 @@ TEST_CASE("a cluster that its caller drives can be destroyed by another thread")
   CHECK(sim == nullptr);
 }
 
+#ifndef _WIN32
 TEST_CASE("a forked child has no cluster: calls say so, and its ports are not kept") {
   wavetank::Options options = one_broker();
   auto sim = std::make_unique<Cluster>(options);
@@ -111,6 +114,7 @@ TEST_CASE("a forked child has no cluster: calls say so, and its ports are not ke
   int status = 0;
   ::waitpid(child, &status, 0);
 }
+#endif
 
 TEST_CASE("options that cannot be are refused with a sentence, before anything begins") {
   const auto refused = [](const auto& set) {

@@ -18,15 +18,23 @@ namespace {
 
 namespace fs = std::filesystem;
 
+void set_variable(const std::string& name, const std::string& value) {
+#ifdef _WIN32
+  ::_putenv_s(name.c_str(), value.c_str());
+#else
+  ::setenv(name.c_str(), value.c_str(), 1);
+#endif
+}
+
 struct Folder {
   Folder() {
     fs::create_directories(path);
-    ::setenv("WAVETANK_RECORDINGS", path.c_str(), 1);
-    ::setenv("WAVETANK_RECORDINGS_MIB", "1", 1);
+    set_variable("WAVETANK_RECORDINGS", path.string());
+    set_variable("WAVETANK_RECORDINGS_MIB", "1");
   }
   ~Folder() {
-    ::unsetenv("WAVETANK_RECORDINGS");
-    ::unsetenv("WAVETANK_RECORDINGS_MIB");
+    set_variable("WAVETANK_RECORDINGS", "");
+    set_variable("WAVETANK_RECORDINGS_MIB", "");
     fs::remove_all(path);
   }
   const fs::path path = fs::temp_directory_path() / ("wavetank-kept-test-" + std::to_string(::getpid()));

@@ -30,7 +30,8 @@ using TestCertificate = std::unique_ptr<X509, decltype(&X509_free)>;
 class KeyFile {
  public:
   KeyFile(const std::string& name, const std::string& bytes)
-      : path(std::filesystem::temp_directory_path() / ("wavetank-" + name + "-" + std::to_string(getpid()))) {
+      : path((std::filesystem::temp_directory_path() / ("wavetank-" + name + "-" + std::to_string(getpid())))
+                 .string()) {
     std::ofstream(path, std::ios::binary) << bytes;
   }
   KeyFile(const KeyFile&) = delete;

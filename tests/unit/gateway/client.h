@@ -1,11 +1,12 @@
 // A plain blocking client, as a user's program would have one.
 #pragma once
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
+#ifdef _WIN32
+#include <winsock2.h>
+#else
+#include <sys/select.h>
 #include <sys/socket.h>
-#include <unistd.h>
+#endif
 
 #include <cerrno>
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/system/sockets.h"
 #include "tests/echo/echo.h"
 
 namespace wt::harness {
@@ -28,37 +30,40 @@ class Client {
 
   bool connect(std::uint16_t port) {
     close();
-    descriptor_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const timeval limit{60, 0};  // a test that hangs fails instead
-    ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-    const int on = 1;
-    ::setsockopt(descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    error_ =
-        ::connect(descriptor_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ? 0 : errno;
-    return error_ == 0;
+    // A test that hangs fails instead.
+    const StatusOr<int> socket = connect_socket("127.0.0.1", std::to_string(port), 60'000);
+    descriptor_ = socket.value_or(-1);
+    error_ = socket.ok()                                           ? 0
+             : message_of(socket.status()) == "Connection refused" ? ECONNREFUSED
+                                                                   : ECONNRESET;
+    return socket.ok();
+  }
+  // Where a port cannot stop listening, it resets the connection instead.
+  bool is_refused_by(std::uint16_t port) {
+    if (can_stop_listening()) return !connect(port) && error_ == ECONNREFUSED;
+    return (!connect(port) || !receive()) && error_ == ECONNRESET;
   }
   int error() const { return error_; }
   int descriptor() const { return descriptor_; }
-
-  void send_raw(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const ssize_t sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (sent <= 0) return;
-      bytes.remove_prefix(static_cast<std::size_t>(sent));
-    }
+  // The end of the stream counts too.
+  bool is_readable() const {
+    fd_set sockets;
+    FD_ZERO(&sockets);
+    FD_SET(static_cast<unsigned>(descriptor_), &sockets);
+    timeval at_once{};
+    return ::select(descriptor_ + 1, &sockets, nullptr, nullptr, &at_once) > 0;
   }
+
+  void send_raw(std::string_view bytes) { send_whole(descriptor_, bytes); }
   void send(std::string_view text) { send_raw(framed(text)); }
   // Exactly so many bytes, or fewer at the end of the stream.
   std::string receive_raw(std::size_t size_bytes) {
     std::string bytes(size_bytes, '\0');
     std::size_t at = 0;
     while (at < size_bytes) {
-      const ssize_t got = ::recv(descriptor_, bytes.data() + at, size_bytes - at, 0);
-      if (got < 0) error_ = errno;
+      const std::ptrdiff_t got =
+          receive_some(descriptor_, {reinterpret_cast<std::uint8_t*>(bytes.data()) + at, size_bytes - at});
+      if (got < 0) error_ = got == kSocketBroken ? ECONNRESET : EAGAIN;
       if (got <= 0) break;
       at += static_cast<std::size_t>(got);
     }
@@ -77,14 +82,10 @@ class Client {
     send(text);
     return receive();
   }
-  void half_close() { ::shutdown(descriptor_, SHUT_WR); }
-  void reset() {
-    const linger at_once{1, 0};
-    ::setsockopt(descriptor_, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-    close();
-  }
+  void half_close() { end_sending(descriptor_); }
+  void reset() { reset_socket(std::exchange(descriptor_, -1)); }
   void close() {
-    if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
+    if (descriptor_ >= 0) close_socket(std::exchange(descriptor_, -1));
   }
 
  private:

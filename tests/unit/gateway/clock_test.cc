@@ -21,8 +21,7 @@ void pump(Driver& driver) {
 }
 
 bool nothing_to_read(const Client& client) {
-  char byte = 0;
-  return ::recv(client.descriptor(), &byte, 1, MSG_DONTWAIT | MSG_PEEK) < 0;
+  return !client.is_readable();
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ std::string repeated(std::string_view request, int times) {
 
 bool has_answer(const Client& client) {
   char byte = 0;
-  return ::recv(client.descriptor(), &byte, 1, MSG_DONTWAIT | MSG_PEEK) > 0;
+  return client.is_readable() && ::recv(client.descriptor(), &byte, 1, MSG_PEEK) > 0;
 }
 
 }  // namespace

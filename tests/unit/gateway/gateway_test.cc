@@ -160,12 +160,11 @@ TEST_CASE("a crashed broker's port refuses, and serves again after a restart") {
   CHECK(client.ask("e") == "e");
   CHECK(rig.driver.execute("crash 1").value() == "crashed");
   CHECK_FALSE(client.receive());
-  CHECK_FALSE(client.connect(port));
-  CHECK(client.error() == ECONNREFUSED);
+  CHECK(client.is_refused_by(port));
   Client elsewhere(rig.port(0));
   CHECK(elsewhere.ask("e others live") == "e others live");
   // Nobody else gets the port meanwhile.
-  CHECK(Listener::bind(0, "127.0.0.1", port).status().code() == StatusCode::kAlreadyExists);
+  CHECK(bind_socket("127.0.0.1", port).status().code() == StatusCode::kAlreadyExists);
   CHECK(rig.driver.execute("restart 1").value() == "started");
   REQUIRE(client.connect(port));
   CHECK(client.ask("e again") == "e again");
@@ -201,7 +200,7 @@ TEST_CASE("a violated invariant ends the run: clients see it, the recording has 
     CHECK(rig.driver.execute("throw").ok());
   }
   CHECK_FALSE(client.receive());
-  CHECK_FALSE(client.connect(rig.port()));
+  CHECK(client.is_refused_by(rig.port()));
   CHECK(rig.driver.execute("count").status().code() == StatusCode::kFailedPrecondition);
   CHECK(rig.driver.advance(kSecond_ns).code() == StatusCode::kFailedPrecondition);
   const std::string check = rig.driver.call([&] { return rig.sim->kernel().finding()->check; }).value();
@@ -219,10 +218,12 @@ TEST_CASE("calls come from any thread, and end with the driver") {
   REQUIRE(rig.driver.start().ok());
   const std::thread::id driver_thread = rig.driver.call([] { return std::this_thread::get_id(); }).value();
   CHECK(driver_thread != std::this_thread::get_id());
+#ifndef _WIN32
   sigset_t mask;
   CHECK(rig.driver.call([&mask] { pthread_sigmask(SIG_SETMASK, nullptr, &mask); }).ok());
   CHECK(sigismember(&mask, SIGTERM) == 1);
   CHECK(sigismember(&mask, SIGSEGV) == 0);
+#endif
   CHECK(rig.driver.call([&] { return rig.driver.call([] { return 41; }).value() + 1; }).value() == 42);
   CHECK(rig.driver.call([&] { return rig.driver.execute("count").status().code(); }).value() ==
         StatusCode::kFailedPrecondition);

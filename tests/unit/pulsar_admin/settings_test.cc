@@ -295,7 +295,8 @@ TEST_CASE("a broker.conf gives a session its Pulsar ports and token key") {
   CHECK_FALSE(settled({{"authorizationEnabled", "true"}}).ok());
 
   const std::string secret("\xff\x00key\n", 6);
-  const std::string path = std::filesystem::temp_directory_path() / ("token-key-" + std::to_string(getpid()));
+  const std::string path =
+      (std::filesystem::temp_directory_path() / ("token-key-" + std::to_string(getpid()))).string();
   std::ofstream(path, std::ios::binary) << secret;
   const std::string token = make_token("a", secret);
   for (const std::string& key :

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/explore_arguments.h"
+#include "harness/cli/linux/explore_arguments.h"
 #include "tests/catch.h"
 
 namespace wt::harness::cli {

@@ -1,0 +1,199 @@
+#include "harness/cli/test_command.h"
+
+#include <absl/strings/numbers.h>
+#include <absl/strings/str_cat.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+
+#include "harness/cli/arguments.h"
+#include "harness/cli/help_formatter.h"
+#include "harness/cli/unknown_option.h"
+#include "harness/config/named_options.h"
+#include "harness/launch/build_tools.h"
+#include "harness/launch/seed_sweep.h"
+#include "harness/launch/test_terminal.h"
+#include "harness/process/problem.h"
+#include "harness/process/program.h"
+#include "harness/system/linux/process_tree.h"
+#include "harness/system/posix/spawn.h"
+#include "harness/system/shared_clock.h"
+#include "harness/system/test_run.h"
+#include "harness/timeline/text.h"
+
+namespace wt::harness::cli {
+namespace {
+
+constexpr const char* kTestExamples = R"(Examples:
+  wavetank test -- pytest
+  wavetank test -- build/shop_test
+  wavetank test -- go test ./...
+  wavetank test -- mvn test
+  wavetank test --seeds 100 -- node --test
+  wavetank test -- wavetank serve --port 9092 -- pytest
+
+The command keeps its folder, environment, files and exit code, but reaches only the servers that it starts.
+The clock jumps ahead whenever all threads wait. 'go test' and Maven compile outside the simulation.
+The exit code is 124 if all threads wait for ever, and 125 if the simulation cannot run the command.)";
+
+struct TestArguments {
+  launch::TestRun run;
+  std::uint64_t seeds = 0;
+  std::size_t jobs = 1;
+  bool is_launched = false;
+};
+
+// A certificate that was made a moment ago must be valid, and the runs of one day must be equal.
+TimeNs next_noon_ns() {
+  constexpr DurationNs kHalfDay_ns = 12 * kHour_ns;
+  return (system_wall_clock().unix_ns() + kHalfDay_ns) / (2 * kHalfDay_ns) * (2 * kHalfDay_ns) + kHalfDay_ns;
+}
+
+// CLI11 alone would take 010 for an octal number.
+template <class Number>
+CLI::Option* add_whole_number(CLI::App& app, const char* name, Number& out, std::uint64_t least,
+                              std::uint64_t most, const char* help) {
+  return app.add_option(name, out, help)
+      ->transform(CLI::Validator(
+          [least, most](std::string& text) -> std::string {
+            std::uint64_t value = 0;
+            if (!absl::SimpleAtoi(text, &value) || value < least || value > most)
+              return absl::StrCat("'", printable(text), "' is no whole number from ", least, " to ", most,
+                                  ".");
+            text = std::to_string(value);
+            return "";
+          },
+          ""));
+}
+
+void add_test_options(CLI::App& app, TestArguments& out) {
+  launch::TestRun& run = out.run;
+  add_whole_number(app, "--seed", run.seed, 0, UINT64_MAX,
+                   "The seed of the order of threads, of their delays and of random numbers")
+      ->capture_default_str();
+  CLI::Option* const seeds = add_whole_number(
+      app, "--seeds", out.seeds, 1, 1'000'000,
+      "Look for a flaky test: try this many seeds from --seed on, and show the first that fails");
+  add_whole_number(app, "--jobs", out.jobs, 1, 256,
+                   "Run this many seeds side by side. They share the real files")
+      ->needs(seeds);
+  app.add_option_function<std::string>(
+         "--date", [&run](const std::string& text) { run.date_ns = *parse_date(text); },
+         "Start the clock at this date, such as 2026-05-01T12:00:00Z, instead of the next noon in UTC")
+      ->option_text("DATE")
+      ->check([](const std::string& text) { return std::string(message_of(parse_date(text).status())); });
+  app.add_option("--debugger", run.debugger,
+                 "Attach gdb at the start. Any other command, such as 'py-spy dump', runs with --pid when "
+                 "the test fails or is stuck")
+      ->option_text("COMMAND")
+      ->excludes(seeds);
+  add_whole_number(app, "--spin-limit", run.spin_limit_s, 1, 86'400,
+                   "End a run in which a thread computes for this CPU time without a system call")
+      ->option_text("SECONDS")
+      ->capture_default_str();
+  add_whole_number(app, "--wait-limit", run.wait_limit_s, 1, INT32_MAX,
+                   "End a run in which the test's own threads wait for this virtual time without a timeout")
+      ->option_text("SECONDS")
+      ->capture_default_str();
+  app.add_flag(launch::kLaunchedFlag, out.is_launched)->group("");
+}
+
+int refuse_test_usage(const std::string& problem) {
+  launch::tell_user(problem + "\nRun 'wavetank test --help' for usage.");
+  return kExitUsage;
+}
+
+// Returns those of the test's property ENVIRONMENT. Any other parent's variables may be secrets.
+std::vector<std::string> variables_of_ctest() {
+  const std::optional<Launch> parent = launch_of(::getppid());
+  std::vector<std::string> added;
+  if (!parent || std::filesystem::path(parent->arguments.front()).filename() != "ctest") return added;
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    const std::string text = *variable;
+    if (!text.starts_with("CTEST_") && std::ranges::count(parent->environment, text) == 0)
+      added.push_back(text);
+  }
+  return added;
+}
+
+// CTest and npm choose the folder and the program, so the line cannot count on the user's shell for them.
+std::string repeat_line(const launch::TestRun& run) {
+  std::vector<std::string> words = run.options();
+  const std::vector<std::string> command = launch::lasting_command(run.command);
+  const bool is_of_npm = std::getenv("npm_lifecycle_event") != nullptr;
+  words.insert(words.begin(), is_of_npm ? "wavetank" : program_invocation_name);
+  if (is_of_npm) words.insert(words.begin(), {"npx", "--no", "--"});
+  if (const std::vector<std::string> variables = variables_of_ctest(); !variables.empty()) {
+    words.insert(words.begin(), variables.begin(), variables.end());
+    words.insert(words.begin(), "env");
+  }
+  words.emplace_back("--");
+  words.insert(words.end(), command.begin(), command.end());
+  std::error_code ignored;
+  const char* const shell_folder = std::getenv("PWD");
+  if (shell_folder == nullptr || std::filesystem::equivalent(shell_folder, ".", ignored))
+    return shell_line(words);
+  return "(cd " + shell_quoted(std::filesystem::current_path(ignored).string()) + " && " + shell_line(words) +
+         ")";
+}
+
+int run_test_arguments(TestArguments& arguments) {
+  launch::TestRun& run = arguments.run;
+  int code = launch::kExitNotFound;
+  try {
+    process::find_program(run.command.front(), ".", process::inherited_variables());
+    code = launch::kExitNotSimulated;
+    launch::catch_ending_signals(!run.debugger.empty());
+    const std::optional<int> outside_code = arguments.seeds != 0
+                                                ? launch::sweep_seeds(run, arguments.seeds, arguments.jobs)
+                                                : launch::run_with_build_tool(run);
+    code = outside_code ? *outside_code : launch::run_in_simulation(run);
+    if (code != 0 && !arguments.is_launched) launch::print_own_line("Repeat: " + repeat_line(run));
+  } catch (const process::Problem& problem) {
+    launch::tell_user("The command " + problem.text(process::FrontEnd::test_command));
+  } catch (const std::filesystem::filesystem_error& error) {
+    launch::tell_user(absl::StrCat("The command cannot run: ", error.what()));
+  }
+  return code;
+}
+
+}  // namespace
+
+int run_test_command(std::vector<std::string> command_line) {
+  TestArguments arguments;
+  arguments.run.date_ns = next_noon_ns();
+  const auto dashes = std::ranges::find(command_line, "--");
+  if (dashes != command_line.end()) arguments.run.command.assign(dashes + 1, command_line.end());
+  command_line.erase(dashes, command_line.end());
+  CLI::App app(kTestSummary, "wavetank test");
+  app.formatter(std::make_shared<HelpFormatter>());
+  app.footer(kTestExamples);
+  add_test_options(app, arguments);
+  const std::string lacks_command = "Name the command after '--', as in 'wavetank test -- pytest'.";
+  try {
+    app.parse(std::vector<std::string>(command_line.rbegin(), command_line.rend()));
+  } catch (const CLI::CallForHelp&) {
+    std::fputs(app.help().c_str(), stdout);
+    return 0;
+  } catch (const CLI::ParseError& error) {
+    return refuse_test_usage(
+        unknown_option_problem(app).value_or(arguments.run.command.empty() ? lacks_command : error.what()));
+  }
+  if (arguments.run.command.empty()) return refuse_test_usage(lacks_command);
+  if (is_in_test_run()) {
+    if (!command_line.empty())
+      launch::tell_user("warning: '" + shell_line(command_line) +
+                        "' has no effect below another 'wavetank test'.");
+    launch::tell_user(replace_this_process(arguments.run.command));
+    return launch::kExitNotFound;
+  }
+  if (process_wall_clock().is_shared())
+    return refuse_test_usage(
+        "'wavetank test' has a clock of its own. Leave out 'wavetank clock' or --skip-idle.");
+  return run_test_arguments(arguments);
+}
+
+}  // namespace wt::harness::cli

@@ -1,0 +1,101 @@
+"""The program and the installed library for Windows, beside the program and the clients of Linux."""
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.request
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/interop"))
+from clients import Python  # noqa: E402 (It needs the path above.)
+
+BUILD = Path(os.environ["WT_BUILD_DIR"])
+WINDOWS = ("wine", BUILD / "bin/wavetank.exe")
+LINUX = (os.environ["WT_REFERENCE"],)
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="Grüße 日本 ")))
+
+    def output_of(self, *command, code=0, **options):
+        done = subprocess.run(command, capture_output=True, check=False, **{"cwd": self.folder, **options})
+        self.assertEqual(code, done.returncode, (done.stdout + done.stderr).decode(errors="replace"))
+        return done.stdout.decode()
+
+    @contextlib.contextmanager
+    def serving(self, *options):
+        with subprocess.Popen([*WINDOWS, "serve", *options], cwd=self.folder, stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE, env={**os.environ, "WAVETANK_STOP_ON_INPUT": "1"}) as server:
+            yield json.loads(server.stdout.readline())
+        self.assertEqual(0, server.returncode)
+
+    def check_replays(self, recording):
+        here, there = (json.loads(self.output_of(*program, "replay", "--json", recording))
+                       for program in (LINUX, WINDOWS))
+        self.assertTrue(here["equal"] and here["complete"] and there["equal"])
+        self.assertEqual(here["hash"], there["hash"])
+
+
+class Program(InFolder):
+    def test_scenarios_and_recordings_move_between_systems(self):
+        text = (ROOT / "scenarios/zombie_producer.textproto").read_bytes()
+        (self.folder / "ü 日.textproto").write_bytes(text.replace(b"\n", b"\r\n"))
+        for program in (LINUX, WINDOWS):
+            self.output_of(*program, "run", "--record", "ä 本.wtj", "ü 日.textproto")
+            self.check_replays("ä 本.wtj")
+        self.output_of(*WINDOWS, "fmt", "ü 日.textproto")
+        self.output_of(*WINDOWS, "report", "ä 本.wtj", "-o", "ö 語.html")
+        self.assertIn("ä 本.wtj", (self.folder / "ö 語.html").read_text())
+        self.assertEqual(*(self.output_of(*program, "convert", "ä 本.wtj") for program in (LINUX, WINDOWS)))
+
+    def test_fuzzing_gives_the_hash_of_linux(self):
+        self.assertEqual(*(json.loads(self.output_of(*program, "fuzz", "--seeds", "10", "--json"))["hash"]
+                           for program in (LINUX, WINDOWS)))
+
+    def test_data_outlives_a_server(self):
+        with self.serving("--data", "ä 本.jsonl", "--topic", "orders") as addresses:
+            with urllib.request.urlopen(addresses["control"]) as page:
+                self.assertIn(b"<html", page.read())
+            self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", code=3)
+            self.output_of(*WINDOWS, "serve", "--control-port", addresses["control"].rpartition(":")[2], code=1)
+        self.assertIn('"orders"', self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", "--", WINDOWS[1], "dump"))
+        self.assertEqual(["ä 本.jsonl"], [path.name for path in self.folder.iterdir()])
+
+    def test_a_batch_file_gets_its_arguments_and_the_addresses(self):
+        (self.folder / "my suite.cmd").write_bytes(b"@echo %1 %KAFKA_BOOTSTRAP_SERVERS%\r\n@exit 7\r\n")
+        self.assertIn('"a & b" 127.0.0.1:', self.output_of(*WINDOWS, "serve", "--", "my suite", "a & b", code=7))
+        self.output_of(*WINDOWS, "serve", "--", "no-such-command", code=127)
+
+
+class Clients(InFolder):
+    def test_both_protocols_survive_a_failover(self):
+        client = Python(str(ROOT / "tests/wine"), "confluent-kafka==2.16.1", "pulsar-client==3.13.0").prepare("wine")
+        for protocol in ("PLAINTEXT", "SSL"):
+            with self.subTest(protocol):
+                with self.serving("--topic", "orders", "--record", "run.wtj", "--security-protocol", protocol) as ready:
+                    ca = [self.output_of("winepath", ready["tls_ca"]).strip()] if protocol == "SSL" else []
+                    self.output_of(*client, json.dumps(ready), *ca)
+                self.check_replays("run.wtj")
+
+
+class Example(InFolder):
+    def test_the_simulator_example_passes_with_the_installed_library(self):
+        example, prefix = ROOT / "examples/cpp-simulator", self.folder / "prefix"
+        shutil.copytree(BUILD / "bin", prefix / "bin", ignore=shutil.ignore_patterns("*.exe", "libwavetank*"))
+        self.output_of("cmake", "--install", BUILD, "--prefix", prefix)
+        self.output_of("cmake", "-G", "Ninja", "-S", example, "--toolchain", ROOT / "cmake/ports/windows.cmake",
+                       f"-DCMAKE_PREFIX_PATH={prefix};{BUILD}/tests/wine/packages")
+        self.output_of("ninja", "-j", "1")
+        printed = self.output_of("wine", self.folder / "simulator_test.exe", cwd=example,
+                                 env={**os.environ, "WINEPATH": f"Z:{prefix}/bin"})
+        self.assertIn("All tests passed", printed)
+
+
+if __name__ == "__main__":
+    unittest.main()
