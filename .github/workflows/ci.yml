@@ -21,6 +21,7 @@ jobs:
         shell: bash
         run: |
           names=$(.ci/run --list | jq -c 'if env.GITHUB_REF_TYPE == "tag" then . + ["assets"] else . end')
+          if [ "$GITHUB_EVENT_NAME" = pull_request ]; then names='["merge"]'; fi
           echo "names=$names" >>"$GITHUB_OUTPUT"
 
   build:
@@ -61,6 +62,33 @@ jobs:
           path: dist/assets
           if-no-files-found: error
 
+  macos:
+    if: github.event_name != 'pull_request'
+    runs-on: macos-latest
+    steps:
+      - uses: actions/checkout@v7
+      - run: brew install cmake ninja pkgconf boost abseil protobuf openssl@3 zstd lz4 snappy xxhash cli11 re2 catch2 librdkafka kcat
+      - run: /bin/bash dev run --once
+      - run: /bin/bash dev test
+      - run: python3 -m venv build/venv && build/venv/bin/pip install . && build/venv/bin/wavetank demo --once
+
+  windows:
+    if: github.event_name != 'pull_request'
+    runs-on: windows-latest
+    defaults:
+      run:
+        shell: msys2 {0}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: msys2/setup-msys2@v2
+        with:
+          msystem: UCRT64
+          pacboy: >-
+            gcc:p cmake:p ninja:p pkgconf:p boost:p abseil-cpp:p protobuf:p openssl:p zlib:p zstd:p lz4:p snappy:p xxhash:p
+            cli11:p re2:p catch:p
+      - run: cmake -G Ninja -B build && cmake --build build --parallel 3
+      - run: ctest --test-dir build --output-on-failure -L quick
+
   smoke:
     if: github.ref_type == 'tag'
     needs: build
@@ -72,7 +100,6 @@ jobs:
       run:
         shell: bash
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """`./dev setup` beside another package manager: it waits for the lock, and for nothing else.
 `./dev package wasm` shows Emscripten's folder only to the build of the module.
+`./dev run` and `./dev test` need only the tools of a Mac. WT_BASH names the shell for that, such as a Bash 3.2.
 
 Packages, root and the build tools are played by small programs on PATH; nothing is installed.
 """
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -63,8 +65,42 @@ def builds_with_emscripten():
         return dict(line.split()[1:] for line in said.splitlines() if line.startswith("saw "))
 
 
+def on_a_mac(formulae, *arguments):
+    """Returns the exit code and the output of ./dev where Homebrew has these packages."""
+    with tempfile.TemporaryDirectory() as play:
+        programs = {"uname": "echo Darwin", "sysctl": 'case "$2" in hw.ncpu) echo 8 ;; *) echo 8589934592 ;; esac',
+                    "brew": f"printf '%s\\n' {formulae}", "cmake": f'echo "cmake $*" >{play}/said', "python3": "",
+                    "ninja": 'echo "wavetank: ninja $*"', "dev/bin/wavetank": 'echo "wavetank $*"',
+                    "ctest": f'echo "ctest $*"; : >{play}/dev/test-results.xml', "said": ""}
+        pathlib.Path(play, "dev/bin").mkdir(parents=True)
+        pathlib.Path(play, "dev/edited_sources.txt").touch()
+        for name, text in programs.items():
+            pathlib.Path(play, name).write_text(f"#!/bin/sh\n{text}\n", encoding="utf-8")
+            pathlib.Path(play, name).chmod(0o755)
+        for tool in "awk cat cksum dirname git grep mkdir rm sort touch".split():
+            pathlib.Path(play, tool).symlink_to(shutil.which(tool))
+        done = subprocess.run([shutil.which(os.environ.get("WT_BASH", "bash")), os.path.join(ROOT, "dev"), *arguments],
+                              env={"PATH": play, "WT_BUILD_ROOT": play}, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, check=False)
+        return done.returncode, done.stdout + pathlib.Path(play, "said").read_text(encoding="utf-8")
+
+
+def failures_on_a_mac():
+    named = on_a_mac("", "test")[1].partition("brew install ")[2].partition("\n")[0]
+    for formulae, arguments, expected_code, expected in (
+            (named.replace("boost", ""), ["run"], 1, "brew install boost\n"),
+            (named, ["run", "--once"], 0, "-j 3 wavetank\nwavetank demo --once\n"),
+            (named, ["run"], 0, "-DCMAKE_CXX_COMPILER=clang++ "),
+            (named, ["test"], 0, ".xml -L ^quick$\n"),
+            (named, ["test", "unit"], 0, ".xml -R unit -LE ^registry$\n"),
+            (named, ["sanitize"], 1, "needs Linux")):
+        code, said = on_a_mac(formulae, *arguments)
+        if code != expected_code or expected not in said or "not found" in said:
+            yield f"{arguments} on a Mac: exit code {code}\n{said}"
+
+
 def main():
-    failures = []
+    failures = list(failures_on_a_mac())
     code, said, calls = setup(update=LOCKED, install=LOCKED * 3)
     if code != 0 or calls != 4 or said.count("waiting for another package manager") != 2:
         failures.append(f"a lock that is released: exit code {code}, {calls} calls\n{said}")

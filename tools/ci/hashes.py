@@ -7,11 +7,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 
 def hashes_of(program: str, folder: str) -> dict[str, str]:
-    done = subprocess.run([program, "run", "--json", folder], capture_output=True, text=True, check=False)
+    command = ["wine", program] if program.endswith(".exe") else [program]
+    done = subprocess.run([*command, "run", "--json", folder], capture_output=True, text=True, check=False)
     results = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
     if done.returncode != 0 or not results:
         sys.exit(f"{done.stderr}`{program} run {folder}` ended with code {done.returncode} and {len(results)} results.")
-    return {result["file"]: result["hash"] for result in results}
+    return {result["file"].replace("\\", "/"): result["hash"] for result in results}
 
 
 def main(folder: str, *programs: str) -> int:
