@@ -164,6 +164,12 @@ void RunJudge::judge(wt::harness::search::Played& played) {
   stage.execute(wt::cluster::parse_answer(wt::harness::kHealBeginsNote));
   const scenario::Judgement judgement = scenario::judge(stage, history_, witness_, options);
   if (!has_records()) played.remarks.notes.emplace(kNoRecordNote);
+  for (const std::string& topic : witness_.known().deleted) {
+    if (wants_exactly_once_)
+      played.remarks.notes.insert(
+          absl::StrCat(std::string(kUnjudgedNote), "expect_exactly_once() does not cover '",
+                       wt::harness::printable(topic), "', which was deleted or written by a raw request."));
+  }
   const auto fail = [&played](const std::string& check, const std::string& what) {
     if (!played.failure.empty()) return;
     played.failure = check;

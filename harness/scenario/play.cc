@@ -183,7 +183,7 @@ class Player {
     if (step.may_fail || is_derailed_) return true;
     if (!may_be_disrupted(step)) return false;
     is_derailed_ = !step.looks() || step.word() == "operation";
-    played_.disrupted = played_.has_excused = true;
+    played_.disrupted = true;
     played_.gaps.insert(Gap::disrupted);
     leave_out("A fault has disrupted the step '" + in_words(step) + "'" +
               (is_derailed_ ? ", so the results of the later steps are not checked." : "."));

@@ -48,6 +48,15 @@ TEST_CASE("what settings permit fails a campaign only after expect_exactly_once"
   CHECK(check_of(campaign.run_with(loses, {})) == (is_strict ? "history.lost" : ""));
 }
 
+TEST_CASE("expect_exactly_once says that it does not cover a deleted topic") {
+  const auto program = [](sim::Run& run) {
+    run.expect_exactly_once();
+    sim::Producer(run).send("orders", "tea");
+    run.cluster().delete_topic("orders");
+  };
+  CHECK_THAT(sim::Campaign().run_with(program, {}).report(), Catch::Contains("does not cover 'orders'"));
+}
+
 TEST_CASE("an error that a rule has forged is a note and no failure") {
   const auto program = [](sim::Run& run) {
     sim::Producer shop(run);
