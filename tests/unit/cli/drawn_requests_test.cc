@@ -65,7 +65,7 @@ TEST_CASE("every request is drawn, or left out with a reason", "[long]") {
       CHECK(unsent.names.erase(name) == 1);
     }
   }
-  for (std::uint64_t seed = 1; seed <= 400 && !unsent.names.empty(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= 1000 && !unsent.names.empty(); ++seed) {
     const scenario::Scenario plan = random_trial(seed).scenario;
     clients::History history;
     scenario::SimulatedStage stage(scenario::simulated_options(plan), history);

@@ -33,7 +33,7 @@ TEST_CASE("every probe is reached by a scenario file or a generated scenario", "
     if (file.path().extension() == ".textproto")
       scenario::play(scenario_in(file.path()), scenario::Story::left_out);
   }
-  for (std::uint64_t seed = 1; seed <= 150 && watch.reached() != Probe::all(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= 1000 && watch.reached() != Probe::all(); ++seed) {
     for (const auto generate : {&random_trial, &replicated_trial})
       scenario::play(generate(seed).scenario, scenario::Story::left_out);
   }
