@@ -126,7 +126,8 @@ nav:
           - Searching in real time: reference/real-time.md
           - wavetank test: reference/test-command.md
           - Skipping idle time: reference/skip-idle.md
-          - WebAssembly, for macOS and Windows: reference/wasm.md
+          - macOS and Windows: reference/systems.md
+          - WebAssembly: reference/wasm.md
           - The librdkafka model: reference/rdkafka.md
           - WAVETANK_COMPAT: reference/compat.md
       - Compatibility: reference/releases.md
