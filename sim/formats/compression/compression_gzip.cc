@@ -109,6 +109,10 @@ class GzipUnpacker final : public Unpacker {
 Bytes gzip_compress(View content, int level) {
   z_stream stream{};
   if (deflateInit2(&stream, level, Z_DEFLATED, kGzipWindowBits, 8, Z_DEFAULT_STRATEGY) != Z_OK) return {};
+  // zlib would name the system that it was built for, and a run must have the same bytes on all of them.
+  constexpr int kUnix = 3;
+  gz_header header{.os = kUnix};
+  deflateSetHeader(&stream, &header);
   Bytes out(deflateBound(&stream, content.size()));
   stream.next_in = const_cast<Bytef*>(content.data());
   stream.avail_in = static_cast<uInt>(content.size());

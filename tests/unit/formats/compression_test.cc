@@ -186,4 +186,10 @@ TEST_CASE("a small input that announces or holds a huge content is cut off at th
                   .ok());
 }
 
+TEST_CASE("gzip's header is that of Linux on every system") {
+  Bytes header = compress(Codec::kGzip, sentence());
+  header.resize(10);
+  CHECK(header == from_hex("1f8b0800000000000003"));
+}
+
 }  // namespace compression_test
