@@ -49,12 +49,13 @@ if(WIN32)
 endif()
 
 if(TARGET rapidcheck)
-  wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+  wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf
+           $<TARGET_NAME_IF_EXISTS:protobuf_types>)
 else()
   message(WARNING "The property tests are left out, because RapidCheck is not installed.")
 endif()
 wt_tests(unit TIMEOUT 900 FOLDERS ${WT_UNIT} EXCEPT ${left_out} DEPS tools echo
-         LINK $<TARGET_NAME_IF_EXISTS:rapidcheck> $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
+         LINK $<TARGET_NAME_IF_EXISTS:rapidcheck> $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka> $<TARGET_NAME_IF_EXISTS:protobuf_types>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 target_compile_definitions(unit_tests PRIVATE WT_HAS_LINUX_FEATURES=$<BOOL:${WT_LINUX_FEATURES}>)
 if(WT_LINUX_FEATURES AND TEST unit.gateway)

@@ -8,6 +8,7 @@
 
 #include "harness/api/display.h"
 #include "harness/journal/json_access.h"
+#include "harness/journal/paths.h"
 #include "harness/session/recording_snapshot.h"
 #include "harness/system/test_run.h"
 #include "wavetank/frameworks.h"
@@ -50,7 +51,8 @@ WatchedRecordings& watched_recordings() {
 
 std::string kept_lines(const wt::harness::RecordingSnapshot& snapshot, const std::string& test) {
   std::error_code ignored;
-  if (snapshot.bytes.empty() && !std::filesystem::exists(snapshot.path, ignored)) return "";
+  if (snapshot.bytes.empty() && !std::filesystem::exists(wt::harness::to_path(snapshot.path), ignored))
+    return "";
   try {
     return wt::harness::json_access::text_at(unwrap(wt::harness::keep_snapshot(snapshot, test)), "text");
   } catch (const Error& error) {

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "harness/journal/json_access.h"
+#include "harness/journal/paths.h"
 #include "harness/system/child.h"
 #include "harness/system/environment.h"
 #include "harness/system/kept_recordings.h"
@@ -43,7 +44,7 @@ std::string output_of_run(std::vector<std::string> words) {
 // A scenario is deterministic, so only one that has failed is run with a timeline and a recording.
 void explain_scenario(const std::string& path, ScenarioResult& result) {
   const wt::StatusOr<std::string> file =
-      wt::harness::save_recording("", std::filesystem::path(path).stem().string());
+      wt::harness::save_recording("", wt::harness::to_path(path).stem().string());
   if (!file.ok()) {
     result.report = output_of_run({path}) + "No recording was kept, because " +
                     std::string(wt::message_of(file.status())) + ".\n";
@@ -51,8 +52,8 @@ void explain_scenario(const std::string& path, ScenarioResult& result) {
   }
   result.report = output_of_run({"--record", *file, path});
   std::error_code ignored;
-  if (std::filesystem::is_empty(*file, ignored)) {
-    std::filesystem::remove(*file, ignored);
+  if (std::filesystem::is_empty(wt::harness::to_path(*file), ignored)) {
+    std::filesystem::remove(wt::harness::to_path(*file), ignored);
     return;
   }
   wt::harness::prune_recordings(*file);
@@ -66,7 +67,7 @@ ScenarioResult run_scenario(const std::string& path) {
   namespace fields = wt::harness::json_access;
   std::error_code ignored;
   const std::string shown = wt::harness::printable(path);
-  if (!std::filesystem::is_regular_file(path, ignored)) {
+  if (!std::filesystem::is_regular_file(wt::harness::to_path(path), ignored)) {
     throw Error(ErrorCode::not_found,
                 absl::StrCat("There is no scenario file at '", shown, "'. The working directory is '",
                              std::filesystem::current_path(ignored).string(), "'."));
@@ -101,7 +102,8 @@ std::vector<std::string> detail::scenario_files(const std::string& folder) {
   std::vector<std::string> paths;
   std::error_code error;
   const std::filesystem::recursive_directory_iterator end;
-  for (std::filesystem::recursive_directory_iterator at(folder, error); at != end; at.increment(error)) {
+  for (std::filesystem::recursive_directory_iterator at(wt::harness::to_path(folder), error); at != end;
+       at.increment(error)) {
     if (at->path().extension() == ".textproto") paths.push_back(at->path().generic_string());
   }
   if (error || paths.empty()) paths.push_back(folder);

@@ -11,6 +11,7 @@
 
 #include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_run.h"
+#include "harness/journal/paths.h"
 #include "harness/report/run_report.h"
 #include "harness/session/recording_snapshot.h"
 #include "harness/system/kept_recordings.h"
@@ -134,7 +135,7 @@ void delete_superseded_recording(const std::function<void(Run&)>& program, const
   if (now.type == previous.type && now.function == previous.function &&
       is_simpler_case(now.faults, previous.faults)) {
     std::error_code ignored;  // The user may have moved the file.
-    std::filesystem::remove(previous.path, ignored);
+    std::filesystem::remove(wt::harness::to_path(previous.path), ignored);
   }
   previous = std::move(now);
 }

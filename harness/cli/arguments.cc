@@ -588,6 +588,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   CLI::App app("A Kafka and Pulsar cluster in one process, with a clock and faults that your test controls.",
                "wavetank");
   app.formatter(std::make_shared<HelpFormatter>());
+  app.allow_windows_style_options(false);  // A word that begins with a slash is a path.
   app.require_subcommand(1);
   app.footer(
       "Examples:\n  wavetank test -- pytest\n"

@@ -5,6 +5,7 @@
 
 #include "harness/cli/commands.h"
 #include "harness/convert/conversion.h"
+#include "harness/journal/paths.h"
 #include "harness/timeline/text.h"
 #include "harness/traffic/history_reader.h"
 
@@ -40,7 +41,8 @@ bool write_conversion(const convert::Conversion& conversion, const std::vector<s
 }  // namespace
 
 int convert_recording(const ConvertArguments& arguments) {
-  if (std::error_code ignored; std::filesystem::equivalent(arguments.file, arguments.out, ignored))
+  if (std::error_code ignored;
+      std::filesystem::equivalent(to_path(arguments.file), to_path(arguments.out), ignored))
     return fail_conversion(arguments.out, "the scenario would replace its recording", kExitUsage);
   if (arguments.out.ends_with(".wtj"))
     return fail_conversion(arguments.out, "that is the name of a recording, not of a scenario", kExitUsage);
@@ -85,8 +87,7 @@ int convert_recording(const ConvertArguments& arguments) {
               counted(std::ssize(missing), "problem") + " of the diagnosis.";
     if (exit_code == 0) exit_code = kExitDifference;
   }
-  conversion.scenario.name =
-      std::filesystem::path(arguments.out.empty() ? arguments.file : arguments.out).stem().string();
+  conversion.scenario.name = to_path(arguments.out.empty() ? arguments.file : arguments.out).stem().string();
   if (!write_conversion(conversion, missing, arguments.out))
     return fail_conversion(arguments.out.empty() ? "standard output" : arguments.out, "it cannot be written");
   for (const std::string& note : conversion.notes) tell_of_conversion("note: " + note);

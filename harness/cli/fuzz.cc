@@ -13,6 +13,7 @@
 #include "harness/fuzzer/campaign.h"
 #include "harness/fuzzer/guide.h"
 #include "harness/journal/build_info.h"
+#include "harness/journal/paths.h"
 #include "harness/journal/text_file.h"
 #include "harness/simulation/check_names.h"
 #include "harness/system/this_process.h"
@@ -140,7 +141,7 @@ std::string place_of(const Failure& failure, const FuzzArguments& arguments, con
   std::replace_if(
       name.begin(), name.end(), [](char c) { return c == '/' || c == ' '; }, '_');
   std::error_code problem;
-  std::filesystem::create_directories(folder, problem);
+  std::filesystem::create_directories(to_path(folder), problem);
   return folder + "/" + name;
 }
 

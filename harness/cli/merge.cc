@@ -14,6 +14,7 @@
 #include "harness/cli/fuzz_format.h"
 #include "harness/journal/build_info.h"
 #include "harness/journal/json_access.h"
+#include "harness/journal/paths.h"
 #include "harness/journal/text_file.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
@@ -75,7 +76,7 @@ std::size_t start_of_result(std::string_view line) {
 std::string way_back(const json::object& finding) {
   const std::string file = text_at(finding, "file");
   const std::string again = text_at(finding, "again");
-  return again.empty() || std::filesystem::exists(file) ? file : again;
+  return again.empty() || std::filesystem::exists(to_path(file)) ? file : again;
 }
 
 // A part of a search. Where a machine was lost it has been played more than once.

@@ -10,6 +10,7 @@
 #include "harness/cli/commands.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
+#include "harness/journal/paths.h"
 #include "harness/journal/text_file.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
@@ -45,14 +46,15 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
   std::vector<std::string> all;
   for (const std::string& path : paths) {
     std::error_code problem;
-    if (!std::filesystem::is_directory(path, problem)) {
+    if (!std::filesystem::is_directory(to_path(path), problem)) {
       all.push_back(path);
       continue;
     }
     std::vector<std::string> inside;
     const std::filesystem::recursive_directory_iterator end;
-    for (std::filesystem::recursive_directory_iterator at(path, problem); at != end; at.increment(problem)) {
-      if (at->path().extension() == ".textproto") inside.push_back(at->path().string());
+    for (std::filesystem::recursive_directory_iterator at(to_path(path), problem); at != end;
+         at.increment(problem)) {
+      if (at->path().extension() == ".textproto") inside.push_back(at->path().generic_string());
     }
     if (problem) {
       std::fprintf(stderr, "wavetank: cannot read all of '%s': %s\n", printable(path).c_str(),
@@ -74,9 +76,9 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
 // The old text stays until the new one is there, whatever happens.
 bool replace_file(const std::string& path, const std::string& text) {
   std::error_code problem;
-  const std::filesystem::path file = std::filesystem::canonical(path, problem);
+  const std::filesystem::path file = std::filesystem::canonical(to_path(path), problem);
   if (!std::ofstream(file, std::ios::app)) return false;  // it may not be written
-  const std::filesystem::path next = file.string() + ".new";
+  const std::filesystem::path next = to_path(file.string() + ".new");
   std::ofstream out(next, std::ios::binary | std::ios::trunc);
   out << text;
   out.close();

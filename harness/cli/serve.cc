@@ -16,6 +16,7 @@
 #include "harness/cli/serve_resume.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
+#include "harness/journal/paths.h"
 #include "harness/session/agent.h"
 #include "harness/system/child.h"
 #include "harness/system/memory.h"
@@ -69,7 +70,7 @@ bool write_ready_file(const std::string& path, const std::string& line) {
     if (!file.flush()) return false;
   }
   std::error_code error;
-  std::filesystem::rename(scratch, path, error);
+  std::filesystem::rename(to_path(scratch), to_path(path), error);
   return !error;
 }
 

@@ -10,6 +10,7 @@
 #include "absl/strings/strip.h"
 #include "harness/core/session_core.h"
 #include "harness/journal/json_access.h"
+#include "harness/journal/paths.h"
 #include "harness/system/signals.h"
 #include "harness/timeline/text.h"
 #include "sim/broker/settings.h"
@@ -156,7 +157,7 @@ Status ServedData::fill(const ExecuteCommand& execute, const PostToCore& post,
                         const std::vector<TopicArgument>& topics) {
   std::error_code absent;
   const std::uintmax_t kept_bytes =
-      file_ == nullptr ? 0 : std::filesystem::file_size(arguments_.file, absent);
+      file_ == nullptr ? 0 : std::filesystem::file_size(to_path(arguments_.file), absent);
   // The kept file has what the first start has loaded and created, and whatever has become of it since.
   const bool is_restart = kept_bytes > 0 && !absent;
   Status status = is_restart ? restart(execute) : ok_status();

@@ -1,7 +1,6 @@
 #include "harness/config/image_settings.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 #include <utility>
 #include <vector>
@@ -10,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "harness/config/config_file.h"
 #include "harness/config/kafka_image.h"
+#include "harness/journal/paths.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/config/catalog.h"
 #include "sim/config/rows.h"
@@ -80,7 +80,7 @@ Status apply_mounted_file(SessionOptions& options, Image image, const Variables&
                              : std::vector<std::string>{"/mnt/shared/config/server.properties",
                                                         "/bitnami/kafka/config/server.properties"};
   for (const std::string& path : paths) {
-    if (std::ifstream(std::filesystem::path(path)).is_open()) return apply_config_file(options, path);
+    if (std::ifstream(to_path(path)).is_open()) return apply_config_file(options, path);
   }
   return ok_status();
 }

@@ -1,7 +1,6 @@
 #include "harness/config/kafka_image.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <utility>
@@ -13,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "harness/config/config_file.h"
 #include "harness/config/listener_configs.h"
+#include "harness/journal/paths.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/config/catalog.h"
@@ -36,7 +36,7 @@ std::string config_of_variable(const std::string& variable) {
 }
 
 std::optional<std::string> read_mounted_file(const std::string& path) {
-  std::ifstream file(std::filesystem::path(path), std::ios::binary);
+  std::ifstream file(to_path(path), std::ios::binary);
   std::string text(std::size_t{1} << 20U, '\0');
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!file.eof()) return std::nullopt;
@@ -234,7 +234,7 @@ class KafkaImage {
     if (!value("KAFKA_SSL_KEYSTORE_LOCATION").empty() || !value("KAFKA_SSL_KEYSTORE_KEY").empty()) return;
     const auto path = [](const std::string& name) {
       const std::string mounted = "/bitnami/kafka/config/certs/kafka." + name;
-      return std::ifstream(std::filesystem::path(mounted)).is_open() ? mounted : "/opt" + mounted;
+      return std::ifstream(to_path(mounted)).is_open() ? mounted : "/opt" + mounted;
     };
     const bool is_pem = absl::AsciiStrToUpper(take("KAFKA_TLS_TYPE")) == "PEM";
     const std::string password = take("KAFKA_CERTIFICATE_PASSWORD");

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <string_view>
@@ -12,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "harness/config/key_types.h"
+#include "harness/journal/paths.h"
 #include "harness/system/ip_address.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/security_listeners.h"
@@ -46,7 +46,7 @@ void warn_if_given(SessionOptions& options, const std::string& name, const std::
 }
 
 StatusOr<std::string> key_in_file(const std::string& path, const std::string& name) {
-  std::ifstream file(std::filesystem::path(path), std::ios::binary);
+  std::ifstream file(to_path(path), std::ios::binary);
   std::string bytes(kMostKey_bytes + 1, '\0');
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
@@ -75,8 +75,7 @@ StatusOr<std::string> read_key(const std::string& value, const std::string& name
     return token_key_of(data);
   }
   if (!is_setting || value.starts_with("-----BEGIN")) return value;
-  return std::ifstream(std::filesystem::path(value)).is_open() ? key_in_file(value, name)
-                                                               : key_in_base64(value, name);
+  return std::ifstream(to_path(value)).is_open() ? key_in_file(value, name) : key_in_base64(value, name);
 }
 
 // As in Pulsar, the algorithm only says which type the key has. A token names its own.
@@ -198,7 +197,7 @@ std::string obstacle_to_tls(const SessionOptions& options) {
     return "unless tlsCertificateFilePath and tlsKeyFilePath are given together";
   for (const char* const name : {"tlsCertificateFilePath", "tlsKeyFilePath", "tlsTrustCertsFilePath"}) {
     const std::string path = given(options, name);
-    if (!path.empty() && !std::ifstream(std::filesystem::path(path)).is_open())
+    if (!path.empty() && !std::ifstream(to_path(path)).is_open())
       return "because '" + path + "' cannot be read";
   }
   return "";

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/gateway/subject_name.h"
+#include "harness/journal/paths.h"
 #include "harness/journal/text_file.h"
 
 namespace wt::harness {
@@ -38,7 +39,7 @@ Status tls_error(const std::string& what) {
 std::string pem_problem(const std::string& path, const std::string& label) {
   std::error_code ignored;
   // A pipe cannot be read a second time.
-  if (std::filesystem::is_other(path, ignored)) return "";
+  if (std::filesystem::is_other(to_path(path), ignored)) return "";
   std::ifstream file;
   if (const Status opened = open_text_file(path, file); !opened.ok()) return std::string(message_of(opened));
   std::string text(kMaxPemFile_bytes, '\0');
@@ -133,7 +134,7 @@ StatusOr<std::shared_ptr<TlsContext>> TlsContext::create(const TlsOptions& optio
   // OpenSSL would search a file of any size for the beginning of a certificate.
   for (const std::string& path : {options.certificate_file, options.key_file, options.client_ca_file}) {
     std::error_code no_size;
-    if (std::filesystem::file_size(path, no_size) > kMaxPemFile_bytes && !no_size)
+    if (std::filesystem::file_size(to_path(path), no_size) > kMaxPemFile_bytes && !no_size)
       return make_status(StatusCode::kInvalidArgument, "The PEM file '" + path + "' is larger than 16 MiB.");
   }
   Status status = options.certificate_file.empty() ? context->use_own(options) : context->use_given(options);

@@ -9,6 +9,7 @@
 
 #include "harness/journal/build_info.h"
 #include "harness/journal/number_reader.h"
+#include "harness/journal/paths.h"
 #include "harness/journal/payloads.h"
 #include "harness/journal/writer.h"
 #include "sim/formats/crc32c.h"
@@ -33,7 +34,7 @@ std::size_t read_up_to(std::istream& file, void* room, std::size_t size_bytes) {
 // growing ones.
 Slice read_rest(std::istream& file, const std::string& path, std::string_view start) {
   std::error_code no_size;
-  const std::uintmax_t file_bytes = std::filesystem::file_size(path, no_size);
+  const std::uintmax_t file_bytes = std::filesystem::file_size(to_path(path), no_size);
   // The room beyond the size shows that the end has been reached.
   std::size_t capacity_bytes = start.size() + (no_size ? 65536 : static_cast<std::size_t>(file_bytes));
   Slice bytes = Slice::copy_of(start);
@@ -73,9 +74,9 @@ StatusOr<JournalReader> JournalReader::open(Slice file) {
 }
 
 StatusOr<JournalReader> JournalReader::open_file(const std::string& path) {
-  if (std::error_code ignored; std::filesystem::is_directory(path, ignored))
+  if (std::error_code ignored; std::filesystem::is_directory(to_path(path), ignored))
     return make_status(StatusCode::kNotFound, "cannot read " + path + ": " + std::strerror(EISDIR));
-  std::ifstream file(std::filesystem::path(path), std::ios::binary);
+  std::ifstream file(to_path(path), std::ios::binary);
   if (!file.is_open()) {
     return make_status(StatusCode::kNotFound, "cannot open " + path + ": " + std::strerror(errno));
   }

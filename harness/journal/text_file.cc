@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/journal/paths.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
@@ -31,14 +32,15 @@ std::size_t column_after(std::string_view before) {
 
 Status open_text_file(const std::string& path, std::ifstream& file) {
   std::error_code ignored;
-  if (std::filesystem::is_directory(path, ignored)) return unreadable("it is a directory");
-  file.open(std::filesystem::path(path), std::ios::binary);
+  if (std::filesystem::is_directory(to_path(path), ignored)) return unreadable("it is a directory");
+  file.open(to_path(path), std::ios::binary);
   return file.is_open() ? ok_status() : make_status(StatusCode::kNotFound, std::strerror(errno));
 }
 
 Status check_text_size(const std::string& path) {
   std::error_code no_size;
-  const bool is_too_large = std::filesystem::file_size(path, no_size) > kMostTextFile_bytes && !no_size;
+  const bool is_too_large =
+      std::filesystem::file_size(to_path(path), no_size) > kMostTextFile_bytes && !no_size;
   return is_too_large ? too_large(kMostTextFile_bytes) : ok_status();
 }
 

@@ -1,7 +1,6 @@
 #include "harness/report/run_report.h"
 
 #include <absl/strings/escaping.h>
-#include <filesystem>
 
 #include <algorithm>
 #include <charconv>
@@ -9,6 +8,7 @@
 #include <span>
 #include <utility>
 
+#include "harness/journal/paths.h"
 #include "harness/journal/payloads.h"
 #include "harness/report/pages.h"
 #include "harness/report/partition_samples.h"
@@ -301,8 +301,7 @@ StatusOr<RunReport> report_run(const std::string& path, Form form) {
   const StatusOr<cluster::ClusterOptions> options = recorded_options(journal->head());
   if (!options.ok()) return options.status();
   SimulatedCluster simulated(*options);
-  return report_run(simulated, *journal,
-                    {.form = form, .name = std::filesystem::path(path).filename().string()});
+  return report_run(simulated, *journal, {.form = form, .name = to_path(path).filename().string()});
 }
 
 std::string with_finding(std::string page, const std::string& json) {

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "harness/journal/paths.h"
 #include "harness/oracle/habits.h"
 #include "harness/timeline/text.h"
 #include "harness/traffic/history_reader.h"
@@ -14,7 +15,7 @@ std::string warnings_paragraph(const RecordingOptions& recording, const Slice& i
   const bool in_file = recording.where == RecordingOptions::Where::file;
   std::error_code error;
   const std::uintmax_t size_bytes =
-      in_file ? std::filesystem::file_size(recording.path, error) : in_memory.size();
+      in_file ? std::filesystem::file_size(to_path(recording.path), error) : in_memory.size();
   if (error) return "";
   if (in_file && size_bytes > kMostReplayed_bytes)
     return "\nThe run is too long to be checked for warnings here; use 'wavetank explore --recording "

@@ -4,14 +4,15 @@
 #include <filesystem>
 #include <fstream>
 
+#include "harness/journal/paths.h"
 #include "harness/system/files.h"
 #include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 namespace {
 
-bool write_pem_file(const std::filesystem::path& path, const std::string& text) {
-  std::ofstream file(path, std::ios::binary | std::ios::trunc);
+bool write_pem_file(const std::string& path, const std::string& text) {
+  std::ofstream file(to_path(path), std::ios::binary | std::ios::trunc);
   file << text;
   return static_cast<bool>(file.flush());
 }
@@ -62,7 +63,7 @@ StatusOr<std::unique_ptr<TlsFiles>> TlsFiles::write(const Certificates& certific
 TlsFiles::~TlsFiles() {
   if (lock_ >= 0) close_own(lock_);
   std::error_code ignored;
-  std::filesystem::remove_all(folder_, ignored);
+  std::filesystem::remove_all(to_path(folder_), ignored);
 }
 
 }  // namespace wt::harness

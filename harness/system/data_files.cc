@@ -8,6 +8,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "harness/journal/json_access.h"
+#include "harness/journal/paths.h"
 #include "harness/journal/text_file.h"
 #include "harness/system/bare_load_note.h"
 #include "harness/system/files.h"
@@ -43,10 +44,11 @@ bool is_same_file(const std::string& first, const std::string& second) {
   namespace fs = std::filesystem;
   if (first.empty() || second.empty()) return false;
   std::error_code error;
-  if (fs::exists(first, error))
-    return fs::is_regular_file(first, error) && fs::equivalent(first, second, error);
-  const auto folder_of = [](const fs::path& path) { return path.parent_path() / "."; };
-  return fs::path(first).filename() == fs::path(second).filename() &&
+  if (fs::exists(to_path(first), error))
+    return fs::is_regular_file(to_path(first), error) &&
+           fs::equivalent(to_path(first), to_path(second), error);
+  const auto folder_of = [](const std::string& path) { return to_path(path).parent_path() / "."; };
+  return to_path(first).filename() == to_path(second).filename() &&
          fs::equivalent(folder_of(first), folder_of(second), error);
 }
 
@@ -59,7 +61,7 @@ std::string error_message_in(const json::object& response) {
 LoadSource load_source_in(const std::string& argument) {
   const std::size_t sign = argument.find('=');
   std::error_code absent;
-  if (sign == 0 || sign == std::string::npos || std::filesystem::exists(argument, absent))
+  if (sign == 0 || sign == std::string::npos || std::filesystem::exists(to_path(argument), absent))
     return {argument, ""};
   return {argument.substr(sign + 1), argument.substr(0, sign)};
 }

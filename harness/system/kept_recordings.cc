@@ -13,6 +13,7 @@
 #include <map>
 #include <system_error>
 
+#include "harness/journal/paths.h"
 #include "harness/system/environment.h"
 #include "harness/system/files.h"
 #include "harness/system/test_run.h"
@@ -43,7 +44,7 @@ std::uintmax_t kept_limit_bytes() {
 std::filesystem::path recordings_folder(const std::string& given, std::error_code& error) {
   const std::string chosen = given.empty() ? environment_variable("WAVETANK_RECORDINGS") : given;
   if (chosen.empty()) return private_folder("wavetank-recordings", error);
-  std::filesystem::path folder = std::filesystem::absolute(chosen, error);
+  std::filesystem::path folder = std::filesystem::absolute(to_path(chosen), error);
   if (!error) std::filesystem::create_directories(folder, error);
   return folder;
 }
@@ -68,7 +69,7 @@ std::error_code write_kept_file(std::string& pattern, std::string_view bytes) {
   int error = write_to_file(descriptor, bytes) ? 0 : errno;
   if (!close_file(descriptor) && error == 0) error = errno;
   std::error_code ignored;
-  if (error != 0) std::filesystem::remove(pattern, ignored);
+  if (error != 0) std::filesystem::remove(to_path(pattern), ignored);
   return {error, std::generic_category()};
 }
 
@@ -80,7 +81,7 @@ std::error_code name_by_content(std::string& path, std::string_view bytes) {
   for (std::size_t place = 1; place < kKeptRandomPart.size(); ++place, hash /= kLetters.size())
     path[path.size() - kKeptSuffix.size() - place] = kLetters[hash % kLetters.size()];
   std::error_code error;
-  std::filesystem::rename(drawn, path, error);
+  std::filesystem::rename(to_path(drawn), to_path(path), error);
   return error;
 }
 
@@ -109,13 +110,14 @@ void prune_recordings(const std::string& newest) {
     return ignored ? 0 : size_bytes;
   };
   std::multimap<fs::file_time_type, fs::path, std::greater<>> others;
-  for (fs::directory_iterator at(fs::path(newest).parent_path(), ignored); at != fs::directory_iterator();
+  for (fs::directory_iterator at(to_path(newest).parent_path(), ignored); at != fs::directory_iterator();
        at.increment(ignored)) {
-    if (at->path() != newest && is_kept_name(at->path().filename().string()) && at->is_regular_file(ignored))
+    if (at->path() != to_path(newest) && is_kept_name(at->path().filename().string()) &&
+        at->is_regular_file(ignored))
       others.emplace(at->last_write_time(ignored), at->path());
   }
   const std::uintmax_t limit_bytes = kept_limit_bytes();
-  std::uintmax_t total_bytes = size_of(newest);
+  std::uintmax_t total_bytes = size_of(to_path(newest));
   std::size_t count = 1;
   for (const auto& other : others) {
     total_bytes += size_of(other.second);

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/journal/paths.h"
 #include "harness/system/files.h"
 
 namespace wt::harness {
@@ -16,14 +17,14 @@ class Scratch {
     std::error_code error;
     const std::filesystem::path parent = std::filesystem::canonical(
         place.empty() ? std::filesystem::temp_directory_path(error) : place, error);
-    path_ = (parent / ("wavetank-" + purpose + "-XXXXXX")).string();
+    path_ = (parent / to_path("wavetank-" + purpose + "-XXXXXX")).string();
     if (error || !create_unique_folder(path_)) path_.clear();
   }
   Scratch(const Scratch&) = delete;
   Scratch& operator=(const Scratch&) = delete;
   ~Scratch() {
     std::error_code ignored;
-    if (exists()) std::filesystem::remove_all(path_, ignored);
+    if (exists()) std::filesystem::remove_all(to_path(path_), ignored);
   }
 
   bool exists() const noexcept { return !path_.empty(); }

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/journal/paths.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness::traffic {
@@ -21,7 +22,7 @@ json::value parse_or_null(const std::string& text) {
 }
 
 std::string read_file(const std::string& path) {
-  const std::ifstream file(std::filesystem::path(path), std::ios::binary);
+  const std::ifstream file(to_path(path), std::ios::binary);
   std::ostringstream text;
   text << file.rdbuf();
   return text.str();
@@ -30,13 +31,13 @@ std::string read_file(const std::string& path) {
 bool write_file(const std::string& path, const std::string& text) {
   // Renaming would replace a device or a link, such as /dev/stdout, with a regular file.
   std::error_code error;
-  const bool exists = std::filesystem::exists(std::filesystem::symlink_status(path, error));
+  const bool exists = std::filesystem::exists(std::filesystem::symlink_status(to_path(path), error));
   const std::string scratch = exists ? path : path + ".new";
-  std::ofstream file(std::filesystem::path(scratch), std::ios::binary | std::ios::trunc);
+  std::ofstream file(to_path(scratch), std::ios::binary | std::ios::trunc);
   file << text;
   file.close();
   if (!file.good() || exists) return file.good();
-  std::filesystem::rename(scratch, path, error);
+  std::filesystem::rename(to_path(scratch), to_path(path), error);
   return !error;
 }
 

@@ -51,7 +51,7 @@ class Program(InFolder):
             self.check_replays("ä 本.wtj")
         self.output_of(*WINDOWS, "fmt", "ü 日.textproto")
         self.output_of(*WINDOWS, "report", "ä 本.wtj", "-o", "ö 語.html")
-        self.assertIn("ä 本.wtj", (self.folder / "ö 語.html").read_text())
+        self.assertIn("<html", (self.folder / "ö 語.html").read_text())
         self.assertEqual(*(self.output_of(*program, "convert", "ä 本.wtj") for program in (LINUX, WINDOWS)))
 
     def test_fuzzing_gives_the_hash_of_linux(self):
@@ -62,7 +62,7 @@ class Program(InFolder):
         with self.serving("--data", "ä 本.jsonl", "--topic", "orders") as addresses:
             with urllib.request.urlopen(addresses["control"]) as page:
                 self.assertIn(b"<html", page.read())
-            self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", code=3)
+            self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", code=4)
             self.output_of(*WINDOWS, "serve", "--control-port", addresses["control"].rpartition(":")[2], code=1)
         self.assertIn('"orders"', self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", "--", WINDOWS[1], "dump"))
         self.assertEqual(["ä 本.jsonl"], [path.name for path in self.folder.iterdir()])

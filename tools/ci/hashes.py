@@ -12,7 +12,7 @@ def hashes_of(program: str, folder: str) -> dict[str, str]:
     results = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
     if done.returncode != 0 or not results:
         sys.exit(f"{done.stderr}`{program} run {folder}` ended with code {done.returncode} and {len(results)} results.")
-    return {result["file"].replace("\\", "/"): result["hash"] for result in results}
+    return {result["file"]: result["hash"] for result in results}
 
 
 def main(folder: str, *programs: str) -> int:

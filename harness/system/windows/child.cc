@@ -8,6 +8,7 @@
 #include <csignal>
 #include <filesystem>
 
+#include "harness/journal/paths.h"
 #include "harness/system/environment.h"
 #include "harness/system/windows/win32.h"
 
@@ -17,11 +18,11 @@ namespace {
 // CreateProcess itself tries only ".exe", whereas npm, mvn and gradlew are batch files.
 std::string find_program(const std::string& name) {
   std::vector<std::string> folders{""};
-  if (!std::filesystem::path(name).has_parent_path())
+  if (!to_path(name).has_parent_path())
     folders = absl::StrSplit(environment_variable("PATH") + ";.", absl::ByAnyChar(";\""), absl::SkipEmpty());
   for (const std::string& folder : folders) {
     for (const char* const extension : {"", ".exe", ".bat", ".cmd"}) {
-      std::filesystem::path program = std::filesystem::path(folder) / (name + extension);
+      std::filesystem::path program = to_path(folder) / to_path(name + extension);
       std::error_code ignored;
       if (program.has_extension() && std::filesystem::is_regular_file(program, ignored))
         return program.make_preferred().string();

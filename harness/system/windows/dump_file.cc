@@ -6,6 +6,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "harness/journal/paths.h"
 #include "harness/system/data_files.h"
 #include "harness/system/files.h"
 #include "harness/system/windows/win32.h"
@@ -16,10 +17,10 @@ StatusOr<std::unique_ptr<DumpFile>> DumpFile::open(const std::string& path) {
   std::unique_ptr<DumpFile> file(new DumpFile(path));
   if (path.empty()) return file->failure("the name is empty");
   std::error_code error;
-  const std::string target = std::filesystem::absolute(path, error).string();
+  const std::string target = std::filesystem::absolute(to_path(path), error).string();
   if (error) return file->failure(error.message());
   if (target.starts_with(R"(\\.\)")) return file;  // It is a device or a pipe.
-  if (std::filesystem::is_directory(target, error)) return file->failure("it is a directory");
+  if (std::filesystem::is_directory(to_path(target), error)) return file->failure("it is a directory");
   if (::_waccess(to_wide(target).c_str(), W_OK) != 0 && errno != ENOENT)
     return file->failure(std::strerror(errno));
   file->target_ = target;

@@ -18,7 +18,7 @@ class Parts {
 
   void add(const std::string& text) {
     arguments_.merged.push_back(folder_ + "/" + std::to_string(arguments_.merged.size()) + ".jsonl");
-    std::ofstream(arguments_.merged.back()) << text;
+    std::ofstream(arguments_.merged.back(), std::ios::binary) << text;
   }
   int merge() const { return merge_parts(arguments_); }
 

@@ -268,6 +268,7 @@ TEST_CASE("configs that are set for speed stay as Kafka has them with real delay
   CHECK(configs(true, "500") == Configs{{"group.consumer.assignment.interval.ms", 500}});
 }
 
+#ifndef _WIN32  // Its C runtime cannot set the time of a folder.
 TEST_CASE("the key that a killed process has left is removed, and one in use is not") {
   const std::filesystem::path place = std::filesystem::temp_directory_path();
   const std::filesystem::path left = place / "wavetank-tls-left-by-a-test";
@@ -282,5 +283,6 @@ TEST_CASE("the key that a killed process has left is removed, and one in use is 
   CHECK_FALSE(std::filesystem::exists(left));
   CHECK(std::filesystem::exists(folder / "client.pem"));
 }
+#endif
 
 }  // namespace boundary_test

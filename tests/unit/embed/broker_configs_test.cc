@@ -510,12 +510,12 @@ TEST_CASE("a heartbeat interval that cannot keep a broker's session raises a war
 }
 
 TEST_CASE("a file can set the rack of one broker") {
-  const std::filesystem::path path =
+  const std::string path =
       (std::filesystem::temp_directory_path() / ("wavetank-racks-" + std::to_string(getpid()))).string();
   std::ofstream(path) << "1:broker.rack=a\n2\\:broker.rack = b\n3:broker.rack: c\n";
   SessionOptions options;
   options.cluster.brokers = 3;
-  CHECK(apply_config_file(options, path.string()).ok());
+  CHECK(apply_config_file(options, path).ok());
   std::filesystem::remove(path);
   CHECK(options.cluster.racks == std::vector<std::string>{"a", "b", "c"});
   CHECK(options.cluster.warnings.empty());

@@ -114,7 +114,8 @@ TEST_CASE("A failure without a timeline says why") {
   sim::Campaign unwritable;
   unwritable.recording_folder = WT_SOURCE_DIR "/LICENSE/recordings";
   CHECK_THAT(unwritable.run_with([](sim::Run& run) { run.expect(false, "always"); }, {}).report(),
-             Catch::Contains("no recording can be created in '/dev/null/recordings'"));
+             Catch::Contains("no recording can be created in '" +
+                             std::filesystem::absolute(unwritable.recording_folder).string() + "'"));
 }
 
 TEST_CASE("A fault of the program's own is listed even if only a recovery passes it") {

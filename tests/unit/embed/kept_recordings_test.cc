@@ -62,7 +62,9 @@ TEST_CASE("a copy taken while a client works is complete, and the recording goes
   CHECK(cluster.partition("orders").leo == 100);
   for (const std::string& copy : copies) check_replays(wavetank::replay_file(copy));
   CHECK(fs::path(copies[0]).parent_path() == folder.path);
+#ifndef _WIN32
   CHECK(fs::status(copies[0]).permissions() == (fs::perms::owner_read | fs::perms::owner_write));
+#endif
   cluster.stop_recording();
   check_replays(wavetank::replay_bytes(cluster.recording()));
   check_replays(wavetank::replay_file(cluster.keep_recording()));
@@ -70,7 +72,7 @@ TEST_CASE("a copy taken while a client works is complete, and the recording goes
 
 TEST_CASE("a recording in a file is only named, and none is an error") {
   const Folder folder;
-  const std::string own = folder.path / "own.wtj";
+  const std::string own = (folder.path / "own.wtj").string();
   CHECK(wavetank::Cluster({.recording = wavetank::Recording::file(own)}).keep_recording() == own);
   CHECK_THROWS_AS(wavetank::Cluster({.recording = wavetank::Recording::off()}).keep_recording(),
                   wavetank::Error);

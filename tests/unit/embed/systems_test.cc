@@ -38,7 +38,7 @@ TEST_CASE("files may have spaces and any letters in their paths") {
     const auto held = DumpFile::open(dump);
     CHECK_THROWS_WITH(first.dump(dump), Contains("another cluster is using it"));
   }
-  CHECK(std::distance(std::filesystem::directory_iterator(folder.path()), {}) == 2);
+  CHECK(std::distance(std::filesystem::directory_iterator(to_path(folder.path())), {}) == 2);
   CHECK(JournalReader::open_file(recording).ok());
   CHECK_THAT(printed_by_program({"replay", "--json", recording}), Contains(R"("equal":true)"));
   wavetank::Cluster second;
@@ -46,7 +46,7 @@ TEST_CASE("files may have spaces and any letters in their paths") {
   CHECK_THAT(second.query(R"({"get":"topics"})"), Contains("orders"));
 
   const std::string scenario = folder.path() + "/ü b.textproto";
-  std::filesystem::copy_file(WT_SOURCE_DIR "/scenarios/zombie_producer.textproto", scenario);
+  std::filesystem::copy_file(WT_SOURCE_DIR "/scenarios/zombie_producer.textproto", to_path(scenario));
   CHECK(wavetank::run_scenario(scenario).ok());
 }
 

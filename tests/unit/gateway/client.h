@@ -19,6 +19,15 @@
 
 namespace wt::harness {
 
+// Wine 8 reports a reset as the end of the stream, unless a read is already waiting.
+inline bool may_hide_resets() {
+#ifdef _WIN32
+  return ::GetProcAddress(::GetModuleHandleW(L"ntdll"), "wine_get_version") != nullptr;
+#else
+  return false;
+#endif
+}
+
 class Client {
  public:
   Client() = default;
@@ -41,8 +50,9 @@ class Client {
   // Where a port cannot stop listening, it resets the connection instead.
   bool is_refused_by(std::uint16_t port) {
     if (can_stop_listening()) return !connect(port) && error_ == ECONNREFUSED;
-    return (!connect(port) || !receive()) && error_ == ECONNRESET;
+    return (!connect(port) || !receive()) && was_reset();
   }
+  bool was_reset() const { return error_ == ECONNRESET || (error_ == 0 && may_hide_resets()); }
   int error() const { return error_; }
   int descriptor() const { return descriptor_; }
   // The end of the stream counts too.
@@ -94,3 +104,7 @@ class Client {
 };
 
 }  // namespace wt::harness
+
+// Windows defines these, and the other tests of a batch use the names.
+#undef far
+#undef near

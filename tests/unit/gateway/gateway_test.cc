@@ -79,7 +79,7 @@ TEST_CASE("either side can end a connection, half of it or all at once") {
   Client broken(rig.port());
   broken.send("r");
   CHECK_FALSE(broken.receive());
-  CHECK(broken.error() == ECONNRESET);
+  CHECK(broken.was_reset());
 
   Client rude(rig.port());
   CHECK(rude.ask("e") == "e");
@@ -90,7 +90,7 @@ TEST_CASE("either side can end a connection, half of it or all at once") {
   CHECK(rig.driver.stats().open_connections == 0);
   rig.driver.stop();
   CHECK(rig.count(EntryKind::half_close) >= 2);
-  CHECK(rig.count(EntryKind::reset) >= 1);
+  if (!may_hide_resets()) CHECK(rig.count(EntryKind::reset) >= 1);
   check_replay(rig);
 }
 

@@ -161,7 +161,8 @@ TEST_CASE("two runs do not write one recording, and only its owner reads it") {
     // What is written is there at once, for whoever reads, with nothing but zeros behind it.
     std::array<char, 5> there = {};
     std::FILE* const file = std::fopen(path.c_str(), "rb");
-    CHECK(std::fread(there.data(), 1, there.size(), file) == there.size());
+    CHECK(std::fread(there.data(), 1, there.size(), file) ==
+          (WT_HAS_LINUX_FEATURES ? there.size() : bytes.size()));
     std::fclose(file);
     CHECK(there == std::array<char, 5>{1, 2, 3, 0, 0});
     const Status second = FileSink::create(path).status();
@@ -169,8 +170,10 @@ TEST_CASE("two runs do not write one recording, and only its owner reads it") {
     CHECK(message_of(second).find("another run") != std::string_view::npos);
   }
   CHECK(std::filesystem::file_size(path) == 3);
+#ifndef _WIN32
   CHECK((std::filesystem::status(path).permissions() & std::filesystem::perms::others_read) ==
         std::filesystem::perms::none);
+#endif
   CHECK(FileSink::create(path).ok());
   CHECK(std::filesystem::file_size(path) == 0);
   std::remove(path.c_str());
