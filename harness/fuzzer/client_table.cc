@@ -89,7 +89,7 @@ object& add_producer_options(Draft& draft, DrawnClient& client) {
   const std::int64_t timeout_ms = draw_timeout_ms(draft);
   options["request_timeout_ms"] = timeout_ms;
   // Such a producer gives up while its last request is still on its way.
-  if (timeout_ms <= 1'000 && draft.one_in(3)) options["delivery_timeout_ms"] = timeout_ms;
+  if (timeout_ms <= 1'000 && draft.one_in(2)) options["delivery_timeout_ms"] = timeout_ms;
   if (draft.one_in(3)) options["compression"] = draft.word_of("gzip snappy lz4 zstd");
   return options;
 }
@@ -249,7 +249,8 @@ array round_of_publisher(Draft& draft, DrawnClient& client) {
 void as_subscriber(Draft& draft, DrawnClient& client) {
   object& options = add_pulsar_options(draft, client, "pulsar_consumer");
   const std::string type = draft.one_in(4) ? draft.word_of(kSubscriptionTypes) : draft.usual_subscription;
-  options["subscription"] = type;
+  // A latecomer may bring a subscription of its own.
+  options["subscription"] = draft.elapsed_ms > 0 && draft.one_in(2) ? client.name : type;
   options["type"] = type;
   if (draft.one_in(2)) options["receiver_queue_size"] = draft.between(1, 4);
   if (!type.ends_with("Shared") && draft.one_in(4)) options["read_compacted"] = true;
@@ -311,12 +312,22 @@ array round_of_schema_user(Draft& draft, DrawnClient& client) {
   return operations;
 }
 
+object write_call(const Draft::Place& place, object record) {
+  record["partition"] = place.second;
+  object call{{"do", "write_records"}, {"topic", place.first}};
+  call["records"] = array(1, record);
+  return call;
+}
+
+object draw_deletion(Draft& draft, const Draft::Place& place) {
+  object record;
+  record["key"] = draft.word_of("apple pear plum");
+  return write_call(place, std::move(record));
+}
+
 array round_of_deletions(Draft& draft, DrawnClient& client) {
   client.may_repeat = false;
-  object call{{"do", "write_records"}, {"topic", draft.places.front().first}};
-  call["records"] =
-      array(1, object{{"key", draft.word_of("apple pear plum")}, {"partition", draft.first_place().second}});
-  array calls(1, call);
+  array calls(1, draw_deletion(draft, draft.first_place()));
   return calls;
 }
 
@@ -326,6 +337,9 @@ array round_of_compaction(Draft& draft, DrawnClient& client) {
   return calls;
 }
 
+constexpr std::string_view kTransactionWindows = "txn.verified txn.verified txn.prepared txn.marker append.";
+constexpr std::string_view kCursorWindows = "metadata.cas metadata.list";
+
 // Every scenario has one of the first rows, which write.
 constexpr std::size_t kWritingRows = 3;
 constexpr auto kClientRows = std::to_array<ClientRow>({
@@ -333,7 +347,8 @@ constexpr auto kClientRows = std::to_array<ClientRow>({
      "Produce Produce Produce Metadata InitProducerId"},
     {6, Needs::nothing, as_transactional, round_of_transaction,
      "kafka.request. kafka.request. txn. txn. txn.marker append.",
-     "Produce Produce EndTxn EndTxn InitProducerId AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit"},
+     "Produce Produce EndTxn EndTxn InitProducerId AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit",
+     kTransactionWindows},
     {8, Needs::pulsar, as_publisher, round_of_publisher,
      "pulsar.command. pulsar.publish. pulsar.txn. append. metadata."},
     {3, Needs::nothing, as_reader, round_of_reader, "kafka.request. kafka.fetch. objects.",
@@ -342,7 +357,7 @@ constexpr auto kClientRows = std::to_array<ClientRow>({
      "FindCoordinator JoinGroup SyncGroup Heartbeat ConsumerGroupHeartbeat StreamsGroupHeartbeat "
      "OffsetCommit OffsetCommit OffsetFetch"},
     {4, Needs::nothing, as_transformer, round_of_transformer, "kafka.request. group. txn.",
-     "TxnOffsetCommit EndTxn OffsetFetch Produce"},
+     "TxnOffsetCommit EndTxn OffsetFetch Produce", kTransactionWindows},
     {3, Needs::nothing, as_share_member, round_of_share_member, "kafka.request. share. share.",
      "ShareFetch ShareAcknowledge ShareGroupHeartbeat"},
     {2, Needs::nothing, as_offset_setter, round_of_offset_setter, "kafka.request. group.", "OffsetCommit"},
@@ -350,8 +365,8 @@ constexpr auto kClientRows = std::to_array<ClientRow>({
     {2, Needs::shared_log, nullptr, round_of_requests<draw_registry_request>,
      "registry. registry. metadata."},
     {18, Needs::pulsar, as_subscriber, round_of_subscriber,
-     "pulsar.command. pulsar.ack. pulsar.txn. metadata. metadata."},
-    {6, Needs::pulsar, as_seeker, round_of_seeker, "pulsar.command. metadata."},
+     "pulsar.command. pulsar.ack. pulsar.txn. metadata. metadata.", "", kCursorWindows},
+    {6, Needs::pulsar, as_seeker, round_of_seeker, "pulsar.command. metadata.", "", kCursorWindows},
     {7, Needs::pulsar, as_schema_user, round_of_schema_user, "pulsar.schema. metadata."},
     {3, Needs::pulsar, nullptr, round_of_deletions, "append. clean."},
     {6, Needs::pulsar, nullptr, round_of_compaction, "pulsar.compaction."},
@@ -386,6 +401,21 @@ std::string next_client_name(const Draft& draft) {
   return "client-" + std::to_string(draft.clients.size() + 1);
 }
 
+// The cleaner leaves the active segment alone, and removes a tombstone only in a second pass.
+void let_cleaner_finish(Draft& draft, const Draft::Place& place) {
+  if (draft.one_in(2)) {
+    draft.in_background({{"do", "compact_topic"}, {"topic", place.first}});
+    draft.pass(50, 300);
+  }
+  for (std::int64_t left = draft.between(0, 3); left > 0; --left)
+    draft.in_background(draw_deletion(draft, place));
+  for (const char* const value : {"filler-1", "filler-2"}) {
+    draft.pass(300, 600);
+    draft.in_background(write_call(place, {{"key", "filler"}, {"value", value}}));
+  }
+  draft.pass(500, 900);
+}
+
 }  // namespace
 
 void choose_client_rows(Draft& draft) {
@@ -402,6 +432,7 @@ void choose_client_rows(Draft& draft) {
   if (draft.one_in(2)) draft.client_rows.push_back(draft.client_rows.back());
   draft.has_registry = has_round(draft, round_of_requests<draw_registry_request>);
   draft.has_pulsar_schemas = has_round(draft, round_of_schema_user);
+  draft.has_members = has_round(draft, round_of_member);
   draft.has_share_group = has_round(draft, round_of_share_member);
 }
 
@@ -445,9 +476,12 @@ void finish_clients(Draft& draft) {
   }
   draft.pass(500, 1'500);
   if (!draft.has_pulsar) return;
+  const bool is_compacted = draft.compacted.contains(draft.places.front().first);
+  if (is_compacted) let_cleaner_finish(draft, draft.first_place());
   // A new subscription gets all that is left, with the schema of each message.
   object options{{"topic", draft.places.front().first}, {"subscription", "late"}};
-  if (has_round(draft, round_of_compaction)) options["read_compacted"] = true;
+  if (has_round(draft, round_of_compaction) || (is_compacted && draft.one_in(2)))
+    options["read_compacted"] = true;
   if (has_round(draft, round_of_schema_user)) options["schema"].emplace_object()["type"] = "AUTO_CONSUME";
   draft.in_background({{"do", "add_client"}, {"name", "late"}, {"pulsar_consumer", std::move(options)}});
 }

@@ -52,6 +52,7 @@ constexpr auto kTopicSettings = std::to_array<SettingRow>({
     {75, Needs::pulsar, "", "deduplication", "true"},
     {55, Needs::pulsar, "properties", "kafkaEntryFormat", "kafka pulsar_non_batched pulsar_non_batched"},
     {25, Needs::nothing, "configs", "cleanup.policy", "compact compact compact,delete"},
+    {15, Needs::pulsar, "configs", "cleanup.policy", "compact"},
     {15, Needs::nothing, "configs", "compression.type", "uncompressed gzip snappy lz4 zstd"},
     {10, Needs::nothing, "configs", "message.timestamp.type", "LogAppendTime"},
     {30, Needs::nothing, "configs", "segment.ms", "100 1000"},
@@ -60,6 +61,7 @@ constexpr auto kTopicSettings = std::to_array<SettingRow>({
     {60, Needs::losses, "configs", "min.insync.replicas", "2"},
     {40, Needs::losses, "configs", "unclean.leader.election.enable", "true"},
     {25, Needs::replicated_log, "configs", "flush.messages", "1 2 5"},
+    {40, Needs::losses, "configs", "flush.messages", "1"},  // Its records outlast those of the coordinators.
 });
 
 constexpr auto kCompactionSettings = std::to_array<SettingRow>({

@@ -99,6 +99,8 @@ bool Draft::has(Needs needs) const {
       return plan.cluster.contains("controllers");
     case Needs::registry:
       return has_registry;
+    case Needs::members_on_shared_log:
+      return has_members && !is_replicated;
     case Needs::no_share_group:
       return !has_share_group;
     case Needs::nothing:

@@ -30,6 +30,7 @@ enum class Needs : std::uint8_t {
   bookies,
   quorum,
   registry,
+  members_on_shared_log,
   no_share_group
 };
 
@@ -43,6 +44,8 @@ struct ClientRow {
   // Rules aim at the fault points with these prefixes, and at these Kafka APIs. Spaces separate them.
   std::string_view points;
   std::string_view apis = {};
+  // At these points a broker has checked a request of the client, but has not yet stored its effect.
+  std::string_view windows = "metadata.cas metadata.list append. open.";
 };
 
 struct DrawnClient {
@@ -102,6 +105,7 @@ struct Draft {
   bool has_pulsar = false;
   bool has_pulsar_schemas = false;
   bool has_registry = false;
+  bool has_members = false;
   bool has_share_group = false;
   bool permits_losses = false;      // Otherwise the faults stay within what Kafka promises to survive.
   std::int64_t fragile_broker = 1;  // Then only its disk loses data.

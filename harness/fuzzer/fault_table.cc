@@ -143,14 +143,18 @@ void depose_unawares(Draft& draft) {
   if (!draft.one_in(4)) draft.try_to({{"do", "unclog"}, {"from", "controller"}, {"to", broker}});
 }
 
-// What a leader has begun for a new client ends when its successor is at work.
-void overtake_leader(Draft& draft) {
-  object rule = draw_rule(draft, "metadata.cas metadata.list append. open.", "delay");
-  rule["nth"] = draft.between(1, 2);
-  draft.try_to(std::move(rule));
-  add_drawn_client(draft, *draft.any(draft.client_rows));
-  draft.pass(10, 150);
-  draft.one_in(3) ? depose_unawares(draft) : move_some_leaders(draft);
+// Several brokers lose what they have not flushed, or everything.
+void black_out(Draft& draft) {
+  const std::int64_t spared = draft.one_in(4) ? draft.broker() : 0;
+  for (std::int64_t broker = 1; broker <= Draft::kBrokers; ++broker) {
+    if (broker != spared)
+      draft.try_to({{"do", draft.word_of("power_off power_off wipe_disk")}, {"broker", broker}});
+  }
+  draft.pass(1, 300);
+  for (std::int64_t broker = 1; broker <= Draft::kBrokers; ++broker) {
+    if (broker != spared) draft.try_to({{"do", "restart_broker"}, {"broker", broker}});
+  }
+  let_clients_work(draft);
 }
 
 std::int64_t draw_controller(Draft& draft) {
@@ -211,6 +215,27 @@ void expire_client(Draft& draft, const DrawnClient& client) {
     draft.in_background({{"do", "abort_transaction"}, {"transaction", client.transactional_id}});
 }
 
+// What a broker has begun for a client ends after the client's timeout or expiry, or under the next leader.
+void overtake_request(Draft& draft) {
+  const ClientRow& row = *draft.any(draft.client_rows);
+  object rule = draw_rule(draft, row.windows, "delay");
+  rule["delay_ms"] = draft.between(200, 1'500);
+  const bool is_of_store = rule.at("point").as_string().starts_with("metadata.");
+  // A new leader reads what its predecessor has stored.
+  const bool reloads = rule.at("point") == "metadata.list";
+  rule["nth"] = draft.between(1, reloads ? 4 : 2);
+  draft.try_to(std::move(rule));
+  if (reloads) draft.in_background({{"do", "move_leaders"}, {"topic", draft.places.front().first}});
+  add_drawn_client(draft, row);
+  take_turn(draft, draft.clients.back());
+  draft.pass(10, 200);
+  if (is_of_store || draft.one_in(3)) {
+    draft.one_in(4) ? depose_unawares(draft) : move_some_leaders(draft);
+  } else if (draft.one_in(3)) {
+    expire_client(draft, draft.clients.back());
+  }
+}
+
 void make_zombie(Draft& draft) {
   DrawnClient& client = draft.any(draft.clients);
   take_turn(draft, client);
@@ -244,6 +269,21 @@ void end_client(Draft& draft) {
   }
   draft.try_to({{"do", "remove_client"}, {"client", client.name}});
   if (!draft.one_in(4)) add_successor(draft, client);
+}
+
+// The session, the locks and the transaction of a dead client expire while nothing can be stored.
+void end_client_in_outage(Draft& draft) {
+  const auto member =
+      std::ranges::find_if(draft.clients, [](const DrawnClient& one) { return !one.group.empty(); });
+  const DrawnClient& client =
+      member == draft.clients.end() || draft.one_in(4) ? draft.any(draft.clients) : *member;
+  draft.pass(100, 500);
+  draft.try_to({{"do", "remove_client"}, {"client", client.name}});
+  draft.try_to(
+      draw_rule(draft, draft.has(Needs::bookies) ? "ledgers.add" : "objects.put metadata.cas", "refuse"));
+  draft.pass(6'500, 13'000);
+  draft.try_to({{"do", "remove_rules"}});
+  add_successor(draft, client);
 }
 
 // --- the operator ---
@@ -391,10 +431,12 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
     {15, Needs::replicated_log, [](Draft& draft) { interrupt_broker(draft, "wipe_disk", "restart_broker"); }},
     {30, Needs::replicated_log, delay_follower},
     {15, Needs::losses, elect_uncleanly},
+    {25, Needs::losses, black_out},
     {10, Needs::nothing, move_some_leaders},
     {5, Needs::nothing, move_some_coordinator},
     {4, Needs::nothing, depose_unawares},
-    {6, Needs::nothing, overtake_leader},
+    {12, Needs::nothing, overtake_request},
+    {15, Needs::pulsar, overtake_request},
     {5, Needs::nothing, cut_broker_link},
     {1, Needs::nothing, cut_controller_link},
     {3, Needs::nothing, interrupt_controller},
@@ -411,6 +453,8 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
     {3, Needs::nothing, [](Draft& draft) { expire_client(draft, draft.any(draft.clients)); }},
     {8, Needs::nothing, make_zombie},
     {6, Needs::nothing, end_client},
+    {1, Needs::shared_log, end_client_in_outage},
+    {15, Needs::members_on_shared_log, end_client_in_outage},
     {6, Needs::nothing, update_feature},
     {1, Needs::nothing, unregister_broker},
     {2, Needs::nothing, add_partition},
