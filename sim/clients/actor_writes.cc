@@ -103,7 +103,11 @@ Task<Outcome> Actor::transform(const Operation& operation) {
   if (history_ != nullptr) history_->clients[self_].transforms = true;
   Outcome outcome;
   outcome.result.error = ErrorCode::kInvalidTxnState;
-  if (!producer_->can_add_to_transaction()) co_return outcome;
+  if (!producer_->can_add_to_transaction()) {
+    outcome.explanation =
+        "A transform needs an open transaction that has not failed. Call begin_transaction first.";
+    co_return outcome;
+  }
   has_uncommitted_input_ = true;
   const Operation reading;
   outcome = co_await poll(reading);
@@ -123,6 +127,11 @@ Task<Outcome> Actor::transform(const Operation& operation) {
   if (outcome.result.ok() && !sources.empty()) {
     const Outcome sent = co_await send(writing, outcome.records);
     outcome.result = sent.result;
+    if (!sent.result.ok()) {
+      outcome.explanation =
+          absl::StrCat("The output was not acknowledged by ", writing.batch.topic, "-",
+                       writing.batch.partition, ". Check that this partition exists and takes writes.");
+    }
   }
   for (const GroupOffset& offset : offsets) {
     if (outcome.result.ok()) outcome.result = co_await send_offset(offset);

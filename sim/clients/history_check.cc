@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/clients/delivery_check.h"
 #include "sim/clients/history_kept.h"
 #include "sim/clients/history_losses.h"
@@ -135,17 +136,20 @@ class Judge {
     }
     for (const History::Read& read : history_.reads) take(read.place, read.offset, read.value);
     for (const auto& [place, log] : logs) {
-      std::map<std::string_view, std::pair<std::int64_t, std::size_t>>
-          seen;  // the first offset, and how often
+      std::map<std::string_view, std::vector<std::int64_t>> seen;
       for (const auto& [offset, value] : log) {
         const WriteIndex::Sends* const sends = writes_.sends_of(place, value);
         if (sends == nullptr || !sends->all_kept_once) continue;
-        auto& [first, times] = seen.try_emplace(value, offset, 0).first->second;
-        if (++times <= sends->count) continue;
-        complain("duplicate", in_quotes(value) + " of " + name(sends->first->client) + " is in " +
-                                  text_of(place) + " at offset " + std::to_string(first) + " and again at " +
-                                  std::to_string(offset) +
-                                  (sends->count == 1 ? "." : ", more often than it was sent."));
+        std::vector<std::int64_t>& offsets = seen[value];
+        offsets.push_back(offset);
+        if (offsets.size() != sends->count + 1) continue;
+        // Among equal values, nothing tells which one is the copy.
+        const std::string where =
+            sends->count == 1 ? absl::StrCat(" at offset ", offsets.front(), " and again at ", offset, ".")
+                              : absl::StrCat(" ", offsets.size(), " times from offset ", offsets.front(),
+                                             " to ", offset, ", but was sent only ", sends->count, " times.");
+        complain("duplicate",
+                 in_quotes(value) + " of " + name(sends->first->client) + " is in " + text_of(place) + where);
       }
     }
   }

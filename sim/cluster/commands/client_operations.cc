@@ -200,9 +200,11 @@ Status pulsar_command_operation(const PulsarCommandRequest& request, const std::
   const auto kind =
       static_cast<Kind>(std::ranges::find(kClientCommands, request.command) - kClientCommands.begin());
   if ((request.entry ? 1 : 0) + (request.publish_time_ms ? 1 : 0) != (kind == Kind::seek ? 1 : 0))
-    return wrong_operation("SEEK, and no other command, takes either 'entry' or 'publish_time_ms'.");
+    return wrong_operation(kind == Kind::seek ? "SEEK needs exactly one of 'entry' and 'publish_time_ms'."
+                                              : "Only SEEK takes 'entry' or 'publish_time_ms'.");
   if (request.definition.has_value() != (kind == Kind::get_or_create_schema))
-    return wrong_operation("GET_OR_CREATE_SCHEMA, and no other command, takes a 'definition'.");
+    return wrong_operation(request.definition ? "Only GET_OR_CREATE_SCHEMA takes a 'definition'."
+                                              : "GET_OR_CREATE_SCHEMA needs a 'definition'.");
   out.kind = Operation::Kind::pulsar_command;
   out.command = {kind, static_cast<std::size_t>(request.partition), request.entry.value_or(0),
                  request.publish_time_ms};
