@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
 #include "harness/campaign/run_tally.h"
@@ -45,7 +46,8 @@ RunJudge::RunJudge(wt::harness::Session& session, wt::clients::History& history)
     : session_(session),
       cluster_(session.simulated().cluster()),
       history_(history),
-      witness_(cluster_, history) {
+      witness_(cluster_, history),
+      deletions_(cluster_, history) {
   session.simulated().on_execute([this](std::string_view request) { see(request); });
   session.simulated().on_executed([this](std::string_view response) { see_response(response); });
   has_unsafe_configs_ = std::ranges::any_of(
@@ -65,6 +67,11 @@ void RunJudge::see(std::string_view request) {
   if (call->at("do") == "write_records" && !has_plain_records(*call)) return note_strangers();
   note_permission(*call);
   witness_.look(cluster_);
+  if (call->at("do") == "request") scenario::add_topics_changed_by(*call, raw_topics_);
+  if (call->at("do") == "delete_topic") {
+    const std::string topic = wt::controller::kafka_topic_name(fields::text_at(*call, "name"));
+    if (!raw_topics_.contains(topic)) deletions_.check(topic, witness_.known());
+  }
   witness_.see(*call, cluster_);
   // A client writes its results into the history itself.
   if (!call->contains("client") && call->at("do") != "read_records")
@@ -133,8 +140,15 @@ std::vector<scenario::Waiver> RunJudge::waivers() const {
 }
 
 bool RunJudge::has_records() const {
-  bool found =
-      std::ranges::count(history_.writes, wt::clients::Fate::done, &wt::clients::History::Write::fate) > 0;
+  const auto is_done = [](const auto& write) { return write.fate == wt::clients::Fate::done; };
+  const auto is_sent = [this](const auto& write) {
+    return history_.clients[write.client].name != "write_records";
+  };
+  // Seeded input must not hide that every send has failed.
+  if (!has_strangers_ && std::ranges::any_of(history_.writes, is_sent))
+    return std::ranges::any_of(history_.writes,
+                               [&](const auto& write) { return is_sent(write) && is_done(write); });
+  bool found = std::ranges::any_of(history_.writes, is_done);
   const wt::controller::ImagePtr image = cluster_.image();
   if (found || image == nullptr) return found;
   image->for_each_topic([&](const wt::controller::TopicState& topic) {
@@ -147,11 +161,13 @@ bool RunJudge::has_records() const {
   return found;
 }
 
-void RunJudge::judge(wt::harness::search::Played& played) {
-  take_responses();
-  stop_watching();
-  for (const Call& call : pending_) witness_.see_result(call.request, call.begun, nullptr, cluster_);
-  witness_.look(cluster_);
+scenario::Judgement RunJudge::read_and_judge() {
+  if (wt::cluster::uses_sasl(cluster_.options().security.protocol)) {
+    scenario::Judgement refusal;
+    refusal.check = "liveness.reader";
+    refusal.stuck = "the cluster demands SASL, and simulated clients do not log in";
+    return refusal;
+  }
   scenario::Outsiders outsiders;
   if (has_strangers_) outsiders.done = [] { return true; };
   scenario::SocketStage stage(session_, std::move(outsiders));
@@ -162,14 +178,30 @@ void RunJudge::judge(wt::harness::search::Played& played) {
   options.wants_exactly_once = wants_exactly_once_;
   options.waivers = waivers();
   stage.execute(wt::cluster::parse_answer(wt::harness::kHealBeginsNote));
-  const scenario::Judgement judgement = scenario::judge(stage, history_, witness_, options);
-  if (!has_records()) played.remarks.notes.emplace(kNoRecordNote);
+  return scenario::judge(stage, history_, witness_, options);
+}
+
+void RunJudge::judge_deleted_topics(scenario::Judgement& judgement) {
   for (const std::string& topic : witness_.known().deleted) {
-    if (wants_exactly_once_)
-      played.remarks.notes.insert(
-          absl::StrCat(std::string(kUnjudgedNote), "expect_exactly_once() does not cover '",
-                       wt::harness::printable(topic), "', which was deleted or written by a raw request."));
+    const bool is_raw = raw_topics_.contains(topic);
+    if (!is_raw) deletions_.check(topic, witness_.known());
+    if (!is_raw && !deletions_.unread().contains(topic)) continue;
+    judgement.notes.insert(absl::StrCat(std::string(kUnjudgedNote), "expect_exactly_once() does not cover '",
+                                        topic,
+                                        is_raw ? "', which a raw request has changed."
+                                               : "', which was deleted while its log could not be read."));
   }
+  std::ranges::copy(deletions_.anomalies(), std::back_inserter(judgement.anomalies));
+}
+
+void RunJudge::judge(wt::harness::search::Played& played) {
+  take_responses();
+  stop_watching();
+  for (const Call& call : pending_) witness_.see_result(call.request, call.begun, nullptr, cluster_);
+  witness_.look(cluster_);
+  scenario::Judgement judgement = read_and_judge();
+  if (wants_exactly_once_) judge_deleted_topics(judgement);
+  if (!has_records()) played.remarks.notes.emplace(kNoRecordNote);
   const auto fail = [&played](const std::string& check, const std::string& what) {
     if (!played.failure.empty()) return;
     played.failure = check;

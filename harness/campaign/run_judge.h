@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/judge/exactly_once.h"
 #include "harness/judge/judge.h"
 #include "harness/search/player.h"
 
@@ -43,11 +44,15 @@ class RunJudge {
   void note_permission(const wt::cluster::json::object& call);
   std::vector<wt::harness::scenario::Waiver> waivers() const;
   bool has_records() const;
+  wt::harness::scenario::Judgement read_and_judge();
+  void judge_deleted_topics(wt::harness::scenario::Judgement& judgement);
 
   wt::harness::Session& session_;
   wt::cluster::Cluster& cluster_;
   wt::clients::History& history_;
   wt::harness::scenario::Witness witness_;
+  wt::harness::scenario::DeletionWatch deletions_;
+  std::set<std::string> raw_topics_;  // A raw request has written to these or deleted them.
   std::optional<Call> current_;
   std::vector<Call> pending_;
   bool wants_exactly_once_ = false;

@@ -15,7 +15,7 @@ RunTally::~RunTally() {
     std::fprintf(stderr, "wavetank: %" PRIu64 " of %" PRIu64 " faults fired in %" PRIu64 " runs.\n", fired_,
                  faults_, runs_);
   if (runs_ > 0 && empty_runs_ == runs_)
-    std::fputs("wavetank: No record was written in any run of a campaign.\n", stderr);
+    std::fputs("wavetank: No record was written by a client in any run of a campaign.\n", stderr);
 }
 
 void RunTally::add_search(const Result& result) {

@@ -14,7 +14,7 @@ inline namespace v1 {
 namespace sim {
 
 inline constexpr std::string_view kNoRecordNote =
-    "No record was written, so nothing was shown about records.";
+    "No record was written by a client, so nothing was shown about writes.";
 inline constexpr std::string_view kNoAddressNote =
     "The function has asked for an address, but a campaign's cluster has no sockets, so no real client has "
     "connected. Use simulated clients or a sim::Process.";

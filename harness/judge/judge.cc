@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/core/waiting_report.h"
 #include "harness/judge/damage_watch.h"
+#include "harness/judge/exactly_once.h"
 #include "harness/judge/log_model.h"
 #include "harness/judge/models.h"
 #include "harness/judge/progress_check.h"
@@ -39,11 +40,6 @@ constexpr const char* kOperator = "operator of the judge";
 
 std::array<WorkloadCheck, 3> workload_checks() {
   return {consumer_group_check(), share_group_check(), subscription_check()};
-}
-
-bool breaks_exactly_once(const clients::Anomaly& anomaly) {
-  return anomaly.kind == "lost" || anomaly.kind == "duplicate" || anomaly.kind == "order" ||
-         anomaly.kind == "inconsistent";
 }
 
 class Judge {
@@ -177,7 +173,8 @@ class Judge {
     witness_.look_at_the_end(cluster_);
     audit_.present_since = witness_.known().present_since;
     witness_.settings().complete(cluster_, audit_);
-    if (options_.wants_exactly_once && !is_exactly_once()) return;
+    if (options_.wants_exactly_once) judgement_.anomalies = check_exactly_once(history_, audit_);
+    if (!judgement_.anomalies.empty()) return;
     if (!is_sound(history_)) {
       look_for_zombies();
     } else if (hanging_) {
@@ -220,22 +217,6 @@ class Judge {
     }
     if (auto anomaly = check_schemas(history, audit, unjudged_schemas_)) found.push_back(*std::move(anomaly));
     return found;
-  }
-  // Judges the run as if every producer were idempotent and no log could lose a record.
-  bool is_exactly_once() {
-    clients::History history = history_;
-    clients::Audit audit = audit_;
-    for (clients::History::Client& client : history.clients) client.once = true;
-    for (const clients::History::Write& write : history.writes) audit.deduplicated.insert(write.place.first);
-    audit.losses.clear();
-    judgement_.anomalies = clients::check_history(history, audit);
-    for (clients::Anomaly& one : judgement_.anomalies) {
-      // Another record has taken the offset of a lost one.
-      if (one.kind == "inconsistent" && !audit_.losses.empty()) one.kind = "lost";
-    }
-    std::erase_if(judgement_.anomalies,
-                  [](const clients::Anomaly& one) { return !breaks_exactly_once(one); });
-    return judgement_.anomalies.empty();
   }
   Judgement examine(const clients::History& history, const clients::Audit& audit) {
     Judgement found;

@@ -194,6 +194,35 @@ std::optional<Anomaly> check_reads(StoredLogs& logs, const History& history, con
 
 }  // namespace
 
+bool add_stored_records(cluster::Cluster& cluster, const controller::TopicState& topic, History& history,
+                        clients::Audit& audit) {
+  std::map<std::uint64_t, std::string_view> values;
+  std::set<std::int32_t> written;
+  for (const History::Write& write : history.writes) {
+    values[hash_text(write.value)] = write.value;
+    if (write.fate == clients::Fate::done) written.insert(write.place.second);
+  }
+  const auto reader = static_cast<std::uint32_t>(history.clients.size());
+  history.clients.emplace_back().name = audit.all = "audit of the storage";
+  stream::PartitionKey key;
+  key.topic = topic.topic_id;
+  for (key.partition = 0; key.partition < topic.partition_count(); ++key.partition) {
+    ModelledLog log;
+    const bool has_source = !cluster.options().replicated || topic.partition(key.partition)->leader >= 0;
+    if (!has_source || !LogWalk(cluster, log).run(key).empty()) {
+      if (written.contains(key.partition)) return false;
+      continue;
+    }
+    const History::Place place{topic.name, key.partition};
+    if (log.start > 0) audit.log_starts[place] = log.start;
+    for (const auto& [offset, stored] : log.records) {
+      if (const auto value = values.find(stored.value_hash); value != values.end())
+        history.reads.push_back({reader, 0, place, offset, std::string(value->second), ++history.last});
+    }
+  }
+  return true;
+}
+
 std::optional<Anomaly> check_storage(cluster::Cluster& cluster, const History& history,
                                      const clients::Audit& audit,
                                      const std::map<History::Place, std::int64_t>& ends) {

@@ -24,4 +24,9 @@ std::optional<clients::Anomaly> check_storage(cluster::Cluster& cluster, const c
                                               const clients::Audit& audit,
                                               const std::map<clients::History::Place, std::int64_t>& ends);
 
+// Adds to the history of one topic a reader of all records, who has seen those of its writes that are stored
+// now. Returns false if a log with an acknowledged record cannot be read.
+bool add_stored_records(cluster::Cluster& cluster, const controller::TopicState& topic,
+                        clients::History& history, clients::Audit& audit);
+
 }  // namespace wt::harness::scenario

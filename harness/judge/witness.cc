@@ -40,15 +40,6 @@ void add_topics(const value& part, bool is_name, std::set<std::string>& out) {
     add_topics(field.value(), field.key() == "name" || field.key() == "topicNames", out);
 }
 
-// No client knows what becomes of them.
-void add_topics_changed_by(const object& request, std::set<std::string>& out) {
-  const std::optional<std::string> api = optional_text(member(request, "api"));
-  if (api != "Produce" && api != "DeleteTopics") return;
-  if (request.contains("topic")) out.insert(topic_at(request, "topic"));
-  const StatusOr<object> body = cluster::parse_object(optional_text(member(request, "body")).value_or("{}"));
-  if (body.ok()) add_topics(*body, false, out);
-}
-
 // Returns the bytes that `write_records` makes of the key or the value of a record, as readers will see them.
 std::optional<std::string> written_part(const object& record, const std::string& part,
                                         const std::string& topic, cluster::commands::RecordCodecs& codecs) {
@@ -76,6 +67,14 @@ std::optional<History::Contents> written_contents(const object& record, const Hi
 }
 
 }  // namespace
+
+void add_topics_changed_by(const object& request, std::set<std::string>& out) {
+  const std::optional<std::string> api = optional_text(member(request, "api"));
+  if (api != "Produce" && api != "DeleteTopics") return;
+  if (request.contains("topic")) out.insert(topic_at(request, "topic"));
+  const StatusOr<object> body = cluster::parse_object(optional_text(member(request, "body")).value_or("{}"));
+  if (body.ok()) add_topics(*body, false, out);
+}
 
 bool compacts(const object& call) {
   const value* const configs = call.if_contains("configs");

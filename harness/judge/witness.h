@@ -12,6 +12,8 @@ namespace wt::harness::scenario {
 
 // Whether the configs in the call of a step have a topic compacted.
 bool compacts(const cluster::json::object& call);
+// Adds the topics that a raw Produce or DeleteTopics names. No client knows what becomes of them.
+void add_topics_changed_by(const cluster::json::object& request, std::set<std::string>& out);
 // Adds to the audit what the present configs of the topics, and of any broker, permit the log cleaners.
 void note_cleaners(const cluster::Cluster& cluster, clients::History::Moment now, clients::Audit& audit);
 

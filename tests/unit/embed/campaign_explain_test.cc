@@ -151,7 +151,8 @@ TEST_CASE("A campaign that has no fault to try says so") {
   sim::Campaign campaign;
   const auto does_nothing = [](sim::Run&) {};
   CHECK(campaign.run(does_nothing).report() ==
-        "1 run, 0 kinds of failure\nNote: No record was written, so nothing was shown about records.\n");
+        "1 run, 0 kinds of failure\nNote: No record was written by a client, so nothing was shown about "
+        "writes.\n");
   campaign.cluster.strict = true;
   CHECK_THROWS_WITH(campaign.run(does_nothing), Catch::Contains("tries no fault"));
 }

@@ -48,13 +48,59 @@ TEST_CASE("what settings permit fails a campaign only after expect_exactly_once"
   CHECK(check_of(campaign.run_with(loses, {})) == (is_strict ? "history.lost" : ""));
 }
 
-TEST_CASE("expect_exactly_once says that it does not cover a deleted topic") {
-  const auto program = [](sim::Run& run) {
+TEST_CASE("expect_exactly_once judges each incarnation of a deleted topic") {
+  const int faulty_round = GENERATE(-1, 0, 1, 2);
+  const std::string anomaly = GENERATE("history.duplicate", "history.lost");
+  const bool loses = anomaly == "history.lost";
+  const auto program = [&](sim::Run& run) {
     run.expect_exactly_once();
-    sim::Producer(run).send("orders", "tea");
-    run.cluster().delete_topic("orders");
+    Cluster& cluster = run.cluster();
+    for (int round = 0; round < 3; ++round) {
+      if (round > 0) cluster.delete_topic("orders");
+      if (round == faulty_round && loses)
+        cluster.execute(R"({"do":"add_rule","point":"replica.fetch","action":"refuse"})");
+      cluster.create_topic("orders");
+      cluster.advance(std::chrono::seconds(1));
+      if (round == faulty_round && !loses)
+        cluster.on("kafka.request.received").api("Produce").once().close_after();
+      sim::Producer(run, {.acks = sim::ProducerOptions::Acks::leader}).send("orders", "tea");
+      if (round == faulty_round && loses) cluster.crash_leader("orders");
+      cluster.advance(std::chrono::seconds(1));
+      run.heal();
+      const std::size_t faulty_count = loses ? 0 : 2;
+      run.expect(cluster.records("orders").size() == (round == faulty_round ? faulty_count : 1), "setup");
+    }
   };
-  CHECK_THAT(sim::Campaign().run_with(program, {}).report(), Catch::Contains("does not cover 'orders'"));
+  sim::Campaign campaign{.explain = false};
+  if (loses) campaign.cluster.log_kind = LogKind::replicated;
+  const sim::Result result = campaign.run_with(program, {});
+  CAPTURE(faulty_round);
+  CHECK(check_of(result) == (faulty_round < 0 ? "" : anomaly));
+  CHECK(result.notes.empty());
+}
+
+TEST_CASE("a campaign says that SASL keeps its judge out") {
+  sim::Campaign campaign{.explain = false};
+  campaign.cluster.security_protocol = SecurityProtocol::sasl_plaintext;
+  campaign.cluster.sasl_users = {{"shop", "secret"}};
+  const sim::Result result =
+      campaign.run_with([](sim::Run& run) { run.cluster().create_topic("orders"); }, {});
+  CHECK(result.ok());
+  CHECK_THAT(result.report(), Catch::Contains("because the cluster demands SASL"));
+  CHECK(check_of(campaign.run_with([](sim::Run& run) { run.expect_exactly_once(); }, {})) ==
+        "liveness.reader");
+}
+
+TEST_CASE("seeded input does not hide that every send has failed") {
+  const bool sends = GENERATE(false, true);
+  const auto program = [sends](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    run.cluster().write("orders", "tea");
+    run.cluster().create_topic("prices", {.configs = {{"cleanup.policy", "compact"}}});
+    if (sends) sim::Producer(run).send("prices", "without a key");
+  };
+  const std::string report = sim::Campaign().run_with(program, {}).report();
+  CHECK((report.find("No record was written") != std::string::npos) == sends);
 }
 
 TEST_CASE("an error that a rule has forged is a note and no failure") {
