@@ -40,7 +40,8 @@ bool has_no_backlog(Ending& ending, const std::string& topic, const std::string&
 bool drain_subscription(Ending& ending, const std::string& topic, const std::string& name,
                         Ending::Group consumers) {
   const TimeNs limit_ns = ending.deadline_ns();
-  for (;; ending.look_away(limit_ns)) {
+  for (;;) {
+    const std::size_t delivered = ending.history().deliveries.size();
     const auto polled = ending.tell_all(consumers, "poll");
     if (!polled) return false;
     for (const auto& [client, answer] : *polled) {
@@ -55,6 +56,8 @@ bool drain_subscription(Ending& ending, const std::string& topic, const std::str
     // A broker counts an acknowledgement even when it cannot make it durable.
     const auto is_refused = [](const auto& answer) { return answer.second.contains("error"); };
     if (std::none_of(told->begin(), told->end(), is_refused) && has_no_backlog(ending, topic, name)) break;
+    // A consumer with a short queue needs many polls, so the pauses grow only while nothing arrives.
+    ending.look_away(ending.history().deliveries.size() > delivered ? ending.deadline_ns() : limit_ns);
   }
   if (policies_of(ending, topic).need_care()) return true;  // then brokers acknowledge, too
   for (const auto& [place, end] : ending.ends()) {
