@@ -401,6 +401,24 @@ std::string next_client_name(const Draft& draft) {
   return "client-" + std::to_string(draft.clients.size() + 1);
 }
 
+DrawnClient& configured_client(Draft& draft, const ClientRow& row) {
+  DrawnClient& client = draft.clients.emplace_back(DrawnClient{next_client_name(draft), &row});
+  if (row.configure != nullptr) row.configure(draft, client);
+  return client;
+}
+
+// Until then, subscriptions and Pulsar's compaction hold the cleaner back.
+void let_subscriptions_catch_up(Draft& draft, const std::string& topic) {
+  draft.try_to({{"do", "remove_rules"}});
+  draft.pass(100, 300);
+  draft.in_background({{"do", "compact_topic"}, {"topic", topic}});
+  for (const DrawnClient& client : draft.clients) {
+    if (!client.options.contains("pulsar_consumer")) continue;
+    draft.in_background({{"do", "poll"}, {"client", client.name}, {"wait_ms", 500}});
+    draft.in_background({{"do", "acknowledge"}, {"client", client.name}});
+  }
+}
+
 // The cleaner leaves the active segment alone, and removes a tombstone only in a second pass.
 void let_cleaner_finish(Draft& draft, const Draft::Place& place) {
   if (draft.one_in(2)) {
@@ -409,7 +427,8 @@ void let_cleaner_finish(Draft& draft, const Draft::Place& place) {
   }
   for (std::int64_t left = draft.between(0, 3); left > 0; --left)
     draft.in_background(draw_deletion(draft, place));
-  for (const char* const value : {"filler-1", "filler-2"}) {
+  if (!draft.one_in(3)) let_subscriptions_catch_up(draft, place.first);
+  for (const char* const value : {"filler-1", "filler-2", "filler-3"}) {
     draft.pass(300, 600);
     draft.in_background(write_call(place, {{"key", "filler"}, {"value", value}}));
   }
@@ -437,9 +456,17 @@ void choose_client_rows(Draft& draft) {
 }
 
 void add_drawn_client(Draft& draft, const ClientRow& row) {
-  DrawnClient& client = draft.clients.emplace_back(DrawnClient{next_client_name(draft), &row});
-  if (row.configure != nullptr) row.configure(draft, client);
+  start_client(draft, configured_client(draft, row));
+}
+
+void add_hasty_client(Draft& draft, const ClientRow& row, std::int64_t patience_ms) {
+  DrawnClient& client = configured_client(draft, row);
+  if (auto* const producer = client.options.if_contains("kafka_producer")) {
+    for (const char* const timeout : {"request_timeout_ms", "delivery_timeout_ms"})
+      producer->as_object()[timeout] = patience_ms;
+  }
   start_client(draft, client);
+  continue_round(draft, client, std::ssize(client.unfinished));
 }
 
 void add_successor(Draft& draft, const DrawnClient& other) {

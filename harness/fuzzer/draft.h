@@ -131,6 +131,9 @@ void draw_cluster(Draft& draft);
 // client_table.cc
 void choose_client_rows(Draft& draft);
 void add_drawn_client(Draft& draft, const ClientRow& row);
+// The client does a whole round at once. If it is a Kafka producer, it gives up each request after
+// `patience_ms`.
+void add_hasty_client(Draft& draft, const ClientRow& row, std::int64_t patience_ms);
 // The new client has the group, the transactional id or the subscription of the other.
 void add_successor(Draft& draft, const DrawnClient& other);
 // The client does some rounds, or a part of one.

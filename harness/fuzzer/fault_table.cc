@@ -219,13 +219,19 @@ void expire_client(Draft& draft, const DrawnClient& client) {
 void overtake_request(Draft& draft) {
   const ClientRow& row = *draft.any(draft.client_rows);
   object rule = draw_rule(draft, row.windows, "delay");
-  rule["delay_ms"] = draft.between(200, 1'500);
+  const std::int64_t delay_ms = draft.between(200, 1'500);
+  rule["delay_ms"] = delay_ms;
   const bool is_of_store = rule.at("point").as_string().starts_with("metadata.");
+  const bool is_of_transaction = rule.at("point").as_string().starts_with("txn.");
   // A new leader reads what its predecessor has stored.
   const bool reloads = rule.at("point") == "metadata.list";
   rule["nth"] = draft.between(1, reloads ? 4 : 2);
   draft.try_to(std::move(rule));
   if (reloads) draft.in_background({{"do", "move_leaders"}, {"topic", draft.places.front().first}});
+  if (is_of_transaction && !draft.is_replicated && !draft.one_in(3)) {
+    add_hasty_client(draft, row, delay_ms / 2);
+    return draft.pass(delay_ms / 2, delay_ms);
+  }
   add_drawn_client(draft, row);
   take_turn(draft, draft.clients.back());
   draft.pass(10, 200);
