@@ -46,9 +46,8 @@ include every operation of a client's program. The defects named `replica-` are 
 runs are those of all searches up to the failure. Seeds run in parallel, so that count varies a little. The rows are for
 version 0.5.0, and a patch without a row is newer.
 
-Today's seeds 1 to 1,000 find at least 66 of the 74 defects. The others are `cleaner-outruns-subscription`, `cleaner-revives-pulsar-key`,
-`dead-member-outlives-outage`, `former-owner-takes-cursors`, `late-batch-is-taken`, `late-subscription-in-the-way`,
-`replica-forgotten-transaction-vanishes` and `replica-second-loss`.
+A seed now gives another scenario than in that version, so a defect is found at another seed.
+`late-subscription-in-the-way` has not been found within 1,000 seeds.
 
 | Defect | What is wrong | Found by | Runs | Failed check | Steps before → after shrinking |
 |---|---|---|---|---|---|
