@@ -1,12 +1,15 @@
 #include "sim/kafka/server/own_names.h"
 
+#include <algorithm>
 #include <functional>
+#include <utility>
 
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
-#include "sim/kafka/server/topic_shape.h"
+#include "sim/kafka/server/topic_aliases.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/group_admin.h"
+#include "sim/kafka/wire/messages/metadata.h"
 
 namespace wt::kafka {
 namespace {
@@ -26,10 +29,10 @@ void* inside(const void* value) {
   return const_cast<void*>(value);
 }
 
-// Requests and answers about configs name a topic among other resources.
+// Requests and answers about configs and ACLs name a topic among other resources.
 bool is_topic_resource(const Table& table, const void* object) {
   for (const Field& field : table.all()) {
-    if (std::string_view(field.name) == "resource_type" && field.type == FieldType::kInt8)
+    if (std::string_view(field.name).starts_with("resource_type") && field.type == FieldType::kInt8)
       return schema::as<std::int8_t>(schema::value_of(field, object)) == kTopicResourceType;
   }
   return false;
@@ -40,9 +43,9 @@ void rename_topics(const Table& table, void* object, Version version, const Rena
   const bool is_resource = is_topic_resource(table, object);
   for (const Field& field : table.all()) {
     const void* value = field.versions.contains(version) ? schema::value_of(field, object) : nullptr;
-    const bool is_name =
-        field.type == FieldType::kString &&
-        (field.entity == Entity::topic || (is_resource && std::string_view(field.name) == "resource_name"));
+    const bool is_name = field.type == FieldType::kString &&
+                         (field.entity == Entity::topic ||
+                          (is_resource && std::string_view(field.name).starts_with("resource_name")));
     if (value == nullptr || (!is_name && field.type != FieldType::kStruct)) continue;
     const auto visit = [&](void* one) {
       if (is_name) return rename(schema::as<std::string>(one));
@@ -79,7 +82,7 @@ void rename_in_group(AnyMessage& body, const Rename& rename) {
 
 }  // namespace
 
-bool OwnNames::are_used_by(const ConnectionState& client) {
+bool OwnNames::has_namespace(const ConnectionState& client) {
   const SaslSession* session = client.sasl.get();
   // A user with a password is just that.
   if (session == nullptr || session->role() == session->user()) return false;
@@ -87,25 +90,53 @@ bool OwnNames::are_used_by(const ConnectionState& client) {
   return name && name->kafka() != name->local;
 }
 
-OwnNames::OwnNames(ConnectionState& client)
-    : client_(client), name_space_(controller::full_topic_name(client.sasl->user() + "/x")) {
+bool OwnNames::are_needed(const ConnectionState& client, const controller::MetadataImage& image,
+                          Request& request, const Slice& frame) {
+  if (!client.spoken_names.empty() || has_namespace(client)) return true;
+  if (frame.text().find('/') == std::string_view::npos && frame.text().find('.') == std::string_view::npos)
+    return false;
+  bool has_alias = false;
+  const Rename look = [&](std::string& name) { has_alias = has_alias || resolve_alias(image, name); };
+  rename_topics(request.body.table(), request.body.object(), request.version(), look);
+  if (const auto* const join = request.body.get<JoinGroupRequest>();
+      join != nullptr && join->protocol_type == "consumer") {
+    for (const auto& protocol : join->protocols) {
+      Slice copy = protocol.metadata;
+      rename_subscription(copy, look);
+    }
+  }
+  return has_alias;
+}
+
+OwnNames::OwnNames(ConnectionState& client, const broker::Broker& broker) : client_(client), broker_(broker) {
+  if (!has_namespace(client)) return;
+  name_space_ = controller::full_topic_name(client.sasl->user() + "/x");
   name_space_.pop_back();
+}
+
+std::string OwnNames::resolved(const std::string& name) const {
+  const std::string own = name.find('/') == std::string::npos ? name_space_ + name : name;
+  return broker_.image().topic(own) != nullptr ? own : resolve_alias(broker_.image(), name).value_or(own);
 }
 
 void OwnNames::take(std::string& name) {
   if (name.empty() || controller::is_internal_topic(name)) return;
-  if (name.find('/') == std::string::npos) {
-    name.insert(0, name_space_);
-    client_.spoken_names.erase(name);
-    return;
-  }
-  if (client_.spoken_names.size() < kMostSpoken && name.size() <= kLongestSpoken_bytes)
-    client_.spoken_names.insert(name);
-  name = controller::kafka_topic_name(name);
+  const std::string spoken = std::exchange(name, resolved(name));
+  if (std::vector<std::string>& known = spellings_[name]; std::ranges::count(known, spoken) == 0)
+    known.push_back(spoken);
+  for (const std::string& earlier : spellings_of(name)) client_.spoken_names.erase(earlier);
+  if (name != name_space_ + spoken && client_.spoken_names.size() < kMostSpoken &&
+      spoken.size() <= kLongestSpoken_bytes)
+    client_.spoken_names.insert(spoken);
 }
 
 void OwnNames::give(std::string& name) const {
-  if (name.empty() || controller::is_internal_topic(name) || client_.spoken_names.contains(name)) return;
+  if (name.empty() || controller::is_internal_topic(name)) return;
+  for (const std::string& spelling : spellings_of(name)) {
+    if (!client_.spoken_names.contains(spelling)) continue;
+    name = spelling;
+    return;
+  }
   if (name.starts_with(name_space_)) {
     name.erase(0, name_space_.size());
   } else {
@@ -113,21 +144,28 @@ void OwnNames::give(std::string& name) const {
   }
 }
 
-Request OwnNames::in_full(const Request& request) {
-  Request renamed;
-  renamed.api = request.api;
-  renamed.header = request.header;
-  renamed.body = AnyMessage(request.body.table());
-  copy_struct(request.body.table(), request.body.object(), renamed.body.object(), request.version());
+void OwnNames::resolve(Request& request) {
   const Rename rename = [this](std::string& name) { take(name); };
-  rename_topics(renamed.body.table(), renamed.body.object(), request.version(), rename);
-  rename_in_group(renamed.body, rename);
-  return renamed;
+  rename_topics(request.body.table(), request.body.object(), request.version(), rename);
+  rename_in_group(request.body, rename);
 }
 
-void OwnNames::make_short(AnyMessage& answer, Version version) const {
+void OwnNames::restore(AnyMessage& answer, Version version) const {
   if (!answer) return;
-  const Rename rename = [this](std::string& name) { give(name); };
+  // Metadata describes a topic once, however often the request names it.
+  if (auto* const metadata = answer.get<MetadataResponse>()) {
+    for (const auto& topic : std::exchange(metadata->topics, {})) {
+      const auto known = spellings_.find(topic.name.value_or(""));
+      metadata->topics.insert(metadata->topics.end(), known == spellings_.end() ? 1 : known->second.size(),
+                              topic);
+    }
+  }
+  std::map<std::string, std::size_t> mentions;
+  const Rename rename = [&](std::string& name) {
+    const auto known = spellings_.find(name);
+    if (known == spellings_.end()) return give(name);
+    name = known->second[mentions[known->first]++ % known->second.size()];
+  };
   rename_topics(answer.table(), answer.object(), version, rename);
   rename_in_group(answer, rename);
 }

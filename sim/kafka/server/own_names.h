@@ -1,11 +1,13 @@
-// Topic names as a client says them who has a namespace of its own: who logs in with a token as the user
-// "tenant/namespace" calls the topic persistent://tenant/namespace/orders `orders`.
+// Topic names as a client spells them. It may use an alias (topic_aliases.h). If it logs in with a token as
+// the user "tenant/namespace", it calls the topic persistent://tenant/namespace/orders `orders`.
 //
-// Names are made full as soon as a request is read and short again before it is answered, also in what
+// Names are resolved as soon as a request is read and restored before it is answered, also in what
 // consumers tell each other through the classic group protocol: nobody else knows of it.
 #pragma once
 
+#include <map>
 #include <string>
+#include <vector>
 
 #include "sim/kafka/server/context.h"
 
@@ -15,18 +17,25 @@ namespace wt::kafka {
 class OwnNames {
  public:
   // Most clients have the names of everybody.
-  static bool are_used_by(const ConnectionState& client);
-  explicit OwnNames(ConnectionState& client);
+  static bool has_namespace(const ConnectionState& client);
+  // `frame` holds the bytes of the request.
+  static bool are_needed(const ConnectionState& client, const controller::MetadataImage& image,
+                         Request& request, const Slice& frame);
+  OwnNames(ConnectionState& client, const broker::Broker& broker);
 
-  Request in_full(const Request& request);
-  void make_short(AnyMessage& answer, Version version) const;
+  void resolve(Request& request);
+  void restore(AnyMessage& answer, Version version) const;
 
  private:
+  std::string resolved(const std::string& name) const;
   void take(std::string& name);
   void give(std::string& name) const;
 
-  ConnectionState& client_;  // whoever last used a full name gets it back
-  std::string name_space_;   // "persistent://tenant/namespace/"
+  ConnectionState& client_;  // It remembers the last alias of each topic, for requests that name none.
+  const broker::Broker& broker_;
+  std::string name_space_;  // "persistent://tenant/namespace/", or empty
+  std::map<std::string, std::vector<std::string>>
+      spellings_;  // Those of this request in their order, by topic.
 };
 
 }  // namespace wt::kafka

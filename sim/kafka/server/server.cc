@@ -288,7 +288,7 @@ bool KafkaServer::is_taken(const ConnectionState& connection, const RequestPrefi
 
 // Whether authentication and authorization would pass the produce on unchanged. It leaves no mark.
 bool KafkaServer::is_permitted(const ConnectionState& connection, const ProduceNow& produce) const {
-  if (connection.sasl && (!connection.sasl->is_valid(process_.now()) || OwnNames::are_used_by(connection)))
+  if (connection.sasl && (!connection.sasl->is_valid(process_.now()) || OwnNames::has_namespace(connection)))
     return false;
   if (!service_.options().authorizer) return !is_limited(broker_, connection);
   // The first request of a connection takes over the subject of its certificate.
@@ -356,10 +356,8 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
     co_return false;
   }
   std::optional<OwnNames> own_names;
-  if (OwnNames::are_used_by(connection)) {
-    own_names.emplace(connection);
-    *request = own_names->in_full(*request);
-  }
+  if (OwnNames::are_needed(connection, broker_.image(), *request, frame))
+    own_names.emplace(connection, broker_).resolve(*request);
   const OwnNames* const in_answer = own_names ? &*own_names : nullptr;
   const std::string_view client_id =
       request->header.client_id ? std::string_view(*request->header.client_id) : std::string_view();
@@ -451,7 +449,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     if (const auto* produced = reply.body.get<ProduceResponse>())
       note_acknowledged(context, *produced, watched || process_.now() > began_ns);
   }
-  if (own_names != nullptr) own_names->make_short(reply.body, context.version());
+  if (own_names != nullptr) own_names->restore(reply.body, context.version());
   const bool sent = reply.kind == Reply::Kind::none || send(stream, context, reply);
   co_return sent && !reply.last;
 }

@@ -135,7 +135,9 @@ TEST_CASE("a denying ACL overrides literal, prefixed and wildcard ones that allo
   CHECK(rig.write("other") == ErrorCode::kNone);
   CHECK(rig.read("orders") == ErrorCode::kNone);
   CHECK(rig.write("orders") == ErrorCode::kTopicAuthorizationFailed);
-  CHECK(rig.write("persistent://public/default/orders") == ErrorCode::kTopicAuthorizationFailed);
+  for (const char* const name :
+       {"persistent://public/default/orders", "public/default/orders", "public.default.orders"})
+    CHECK(rig.write(name) == ErrorCode::kTopicAuthorizationFailed);
 
   DeleteAclsRequest removal;
   removal.filters.push_back({2, "orders", 2, "User:bob", std::nullopt, 1, 1});

@@ -1,0 +1,21 @@
+// The other names that Kafka clients have for the topic persistent://tenant/namespace/orders: KoP's
+// tenant/namespace/orders, and StreamNative's tenant.namespace.orders.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/controller/image.h"
+
+namespace wt::kafka {
+
+// Returns the name in the metadata, if `name` is another one for it. KoP's form needs an existing namespace.
+// The dotted form needs an existing topic, and yields to a topic that has this very name.
+std::optional<std::string> resolve_alias(const controller::MetadataImage& image, std::string_view name);
+
+// Returns the full name, KoP's form and the dotted form, or nothing for an invalid name.
+std::vector<std::string> spellings_of(std::string_view name);
+
+}  // namespace wt::kafka
