@@ -15,6 +15,8 @@
 #include "sim/config/values.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
+#include "sim/controller/policies.h"
+#include "sim/pulsar/policies/policies.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -50,10 +52,36 @@ std::optional<std::string> cleared_topic(const cluster::json::object& call) {
 
 }  // namespace
 
+PulsarRetention pulsar_retention_of(const cluster::Cluster& cluster, const controller::TopicState& topic) {
+  const auto name = controller::parse_topic_name(topic.name);
+  if (!name) return {};
+  const controller::ImagePtr image = cluster.image();
+  const auto& configs = cluster.options().static_configs;
+  const bool has_policy =
+      controller::own_policy(topic, "retention") != nullptr ||
+      controller::find_policy(*image, controller::namespace_resource(name->tenant + "/" + name->name_space),
+                              "retention") != nullptr;
+  if (!has_policy && !configs.contains("defaultRetentionTimeInMinutes") &&
+      !configs.contains("defaultRetentionSizeInMB"))
+    return {};
+  const cluster::json::object policy =
+      cluster::parse_object(pulsar::policy_of(*image, topic, "retention", {configs.begin(), configs.end()}))
+          .value_or(cluster::json::object());
+  const auto amount_of = [&policy](const char* member) {
+    return std::clamp<std::int64_t>(json_access::number_at(policy, member), -1,
+                                    std::numeric_limits<std::int32_t>::max());
+  };
+  const std::int64_t minutes = amount_of("retentionTimeInMinutes");
+  const std::int64_t size_mb = amount_of("retentionSizeInMB");
+  if (!has_policy && minutes == 0 && size_mb == 0) return {};
+  return {minutes * 60'000, size_mb > 0 ? size_mb << 20 : -1};
+}
+
 void RetentionWatch::see(const cluster::json::object& call, const cluster::Cluster& cluster) {
   const std::string word = json_access::text_at(call, "do");
   // What a config has permitted stays permitted when it changes.
-  if (word == "set_configs" || word == "request" || word == "delete_topic") note_configs(cluster);
+  if (word == "set_configs" || word == "request" || word == "delete_topic" || word == "pulsar_admin_request")
+    note_configs(cluster);
   if (json_access::Members(json_access::member(call, "configs")).find(kInactiveTopicsKey) != nullptr)
     give_up();
   if (const auto topic = cleared_topic(call)) ++permissions_[*topic].open_clearings;
@@ -107,6 +135,9 @@ void RetentionWatch::note_configs(const cluster::Cluster& cluster) {
     if (controller::is_internal_topic(topic.name)) return;
     Permission& permission = permissions_[topic.name];
     if (topic.name.starts_with("non-persistent:")) permission.deleted_before[kEachPartition] = kAllOffsets;
+    const PulsarRetention of_pulsar = pulsar_retention_of(cluster, topic);
+    lower_limit(permission.retention_ms, of_pulsar.time_ms);
+    lower_limit(permission.retention_bytes, of_pulsar.size_bytes);
     for (const std::int32_t broker : cluster.broker_ids()) {
       const config::Resolver configs = controller::topic_configs(*image, topic.name, broker);
       if (!config::list_contains(configs.text(config::topic::kCleanupPolicy), "delete")) continue;

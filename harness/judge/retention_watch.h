@@ -16,6 +16,13 @@
 
 namespace wt::harness::scenario {
 
+// What a user has set as Pulsar's retention of a topic. A negative value is no limit.
+struct PulsarRetention {
+  std::int64_t time_ms = -1;
+  std::int64_t size_bytes = -1;
+};
+PulsarRetention pulsar_retention_of(const cluster::Cluster& cluster, const controller::TopicState& topic);
+
 class RetentionWatch {
  public:
   using Moment = clients::History::Moment;

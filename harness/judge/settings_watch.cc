@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "harness/journal/json_access.h"
 #include "harness/judge/models.h"
+#include "harness/judge/retention_watch.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
@@ -29,7 +30,7 @@ bool has_usual_schema_rules(const cluster::ClusterOptions& options) {
 void SettingsWatch::see(const cluster::json::object& call, const cluster::Cluster& cluster) {
   const std::string word = json_access::text_at(call, "do");
   const std::string api = json_access::text_at(call, "api");
-  if (word == "set_configs" || api.ends_with("AlterConfigs")) look(cluster);
+  if (word == "set_configs" || word == "pulsar_admin_request" || api.ends_with("AlterConfigs")) look(cluster);
   if (word == "delete_records" || word == "clear_topic") trimmed_.insert(json_access::text_at(call, "topic"));
   if (word == "reset") may_be_cleared_ = true;
   if (word == "reset" || api == "DeleteRecords") may_trim_any_ = true;
@@ -43,6 +44,8 @@ void SettingsWatch::look(const cluster::Cluster& cluster) {
   if (image == nullptr) return;
   image->for_each_topic([&](const controller::TopicState& topic) {
     if (controller::is_internal_topic(topic.name)) return;
+    const PulsarRetention of_pulsar = pulsar_retention_of(cluster, topic);
+    if (of_pulsar.time_ms >= 0 || of_pulsar.size_bytes >= 0) trimmed_.insert(topic.name);
     for (const std::int32_t broker : cluster.broker_ids()) {
       const config::Resolver configs = controller::topic_configs(*image, topic.name, broker);
       if (configs.text(config::topic::kMessageTimestampType) == "LogAppendTime")

@@ -52,9 +52,21 @@ std::optional<formats::Codec> codec_of(std::string_view name) {
   return std::nullopt;
 }
 
+// A ledger is deleted as a whole, and Pulsar closes one after ten minutes at the earliest. Even without any
+// retention, it takes a minute or more to delete a message.
+void replace_retention(std::int64_t time_ms, std::int64_t size_bytes, SegmentLimits& limits) {
+  constexpr std::int64_t kLedger_ms = 600'000;
+  constexpr std::int64_t kShortest_ms = 60'000;
+  limits.retention_ms = limits.since_append_ms = time_ms < 0 ? -1 : std::max(time_ms, kShortest_ms);
+  if (time_ms >= 0) limits.segment_ms = std::min(limits.segment_ms, std::max(kLedger_ms, time_ms / 8));
+  if (size_bytes <= 0) return;
+  limits.retention_bytes = size_bytes;
+  limits.segment_bytes = std::min(limits.segment_bytes, size_bytes / 8);
+}
+
 // What Pulsar's administrators say about messages that every subscription has acknowledged: of the topic,
-// else of its namespace. It only lengthens what Kafka's configs keep, since both kinds of clients read one
-// log.
+// else of its namespace. It replaces Kafka's default retention. It only lengthens any other, since both kinds
+// of clients read one log.
 void read_pulsar_retention(const controller::MetadataImage& image, const controller::TopicState& topic,
                            std::string_view of_brokers, SegmentLimits& limits) {
   const std::string* policy = controller::own_policy(topic, "retention");
@@ -66,15 +78,25 @@ void read_pulsar_retention(const controller::MetadataImage& image, const control
   if (policy == nullptr && (of_brokers.empty() || controller::is_internal_topic(topic.name))) return;
   const auto given = json_text::read_object(policy == nullptr ? of_brokers : std::string_view(*policy));
   if (!given) return;
-  const auto lengthen = [&given](const char* member, std::int64_t unit, std::int64_t& limit) {
+  const auto amount_of = [&given](const char* member, std::int64_t unit) -> std::int64_t {
     const auto found = given->find(member);
-    if (found == given->end() || limit < 0) return;
-    const std::int64_t value = json_text::to_number(found->second).value_or(0);
-    limit = value < 0 ? -1 : std::max(limit, value > kMillion * kMillion ? value : value * unit);
+    const std::int64_t value = found == given->end() ? 0 : json_text::to_number(found->second).value_or(0);
+    return value < 0 ? -1 : std::min(value, kMillion * kMillion) * unit;
   };
-  lengthen("retentionTimeInMinutes", 60'000, limits.retention_ms);
-  lengthen("retentionTimeInMinutes", 60'000, limits.since_append_ms);
-  lengthen("retentionSizeInMB", std::int64_t{1} << 20, limits.retention_bytes);
+  const std::int64_t time_ms = amount_of("retentionTimeInMinutes", 60'000);
+  const std::int64_t size_bytes = amount_of("retentionSizeInMB", std::int64_t{1} << 20);
+  // Every stock broker.conf has these zeros.
+  if (policy == nullptr && time_ms == 0 && size_bytes == 0) return;
+  const SegmentLimits defaults;
+  if (limits.deletable && limits.retention_ms == defaults.retention_ms &&
+      limits.retention_bytes == defaults.retention_bytes && !controller::is_internal_topic(topic.name))
+    return replace_retention(time_ms, size_bytes, limits);
+  const auto lengthen = [](std::int64_t amount, std::int64_t& limit) {
+    limit = amount < 0 || limit < 0 ? -1 : std::max(limit, amount);
+  };
+  lengthen(time_ms, limits.retention_ms);
+  lengthen(time_ms, limits.since_append_ms);
+  lengthen(size_bytes, limits.retention_bytes);
 }
 
 std::optional<formats::EntryFormat> format_named(std::string_view name) {

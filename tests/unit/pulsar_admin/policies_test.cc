@@ -264,6 +264,22 @@ TEST_CASE("a producer that is connected is remembered, however long it is silent
   CHECK(sim.publish(producer, "a", 3)->message_id->entry_id == ~std::uint64_t{0});
 }
 
+TEST_CASE("Pulsar's retention deletes by its time or its size") {
+  const auto [policy, log_start] = GENERATE(table<std::string, std::int64_t>({
+      {R"({"retentionTimeInMinutes":0,"retentionSizeInMB":0})", 3},
+      {R"({"retentionTimeInMinutes":5,"retentionSizeInMB":-1})", 3},
+      {R"({"retentionTimeInMinutes":60,"retentionSizeInMB":-1})", 0},
+      {R"({"retentionTimeInMinutes":-1,"retentionSizeInMB":1})", 1},
+  }));
+  Policed sim;
+  sim.set(GENERATE("retention", "namespaces/public/default/retention"), policy);
+  auto producer = sim.come();
+  REQUIRE(sim.produce_to(producer, "one"));
+  for (std::uint64_t i = 0; i < 3; ++i) REQUIRE(sim.publish(producer, std::string(600'000, 'a'), i));
+  sim.run(11 * kMinute_ns);
+  CHECK(sim.cluster.partition("one", 0)->log_start == log_start);
+}
+
 TEST_CASE("Pulsar's retention lengthens Kafka's") {
   Policed sim;
   sim.do_command(R"({"do":"set_configs","type":"topic","name":"one","configs":{"retention.ms":"60000"}})");
