@@ -87,6 +87,12 @@ int convert_recording(const ConvertArguments& arguments) {
               counted(std::ssize(missing), "problem") + " of the diagnosis.";
     if (exit_code == 0) exit_code = kExitDifference;
   }
+  const std::int64_t dropped = convert::dropped_faults(conversion, *transcript);
+  if (dropped > 0 && conversion.difference.empty() && conversion.scenario.about.empty()) {
+    conversion.difference = "It has the final state, but lacks " + counted(dropped, "fault") + " that fired.";
+    verdict = "does not reproduce the recording. " + conversion.difference;
+    if (exit_code == 0) exit_code = kExitDifference;
+  }
   conversion.scenario.name = to_path(arguments.out.empty() ? arguments.file : arguments.out).stem().string();
   if (!write_conversion(conversion, missing, arguments.out))
     return fail_conversion(arguments.out.empty() ? "standard output" : arguments.out, "it cannot be written");

@@ -56,6 +56,14 @@ std::vector<std::string> missing_troubles(const scenario::Scenario& written, con
   return missing;
 }
 
+std::int64_t dropped_faults(const Conversion& conversion, const Transcript& transcript) {
+  return std::ranges::count_if(transcript.actions, [&conversion](const Action& action) {
+    const bool is_fault = action.adds_hold ||
+                          (action.kind == Action::Kind::hit && conversion.left_out.contains(kOriginalRules));
+    return is_fault && action.needs && conversion.left_out.contains(*action.needs);
+  });
+}
+
 Conversion convert(const Transcript& transcript) {
   // The counts of a rule fit only the clients that it was written for.
   std::set<Detail> always;

@@ -45,6 +45,22 @@ Records records_of_send(const json::object& call, const std::string& topic) {
   return records;
 }
 
+// Returns each held action that was never confirmed, with the later one by which its client has repeated it.
+std::vector<std::pair<ActionRef, ActionRef>> retries_of_held(std::list<Action>& actions) {
+  std::vector<std::pair<ActionRef, ActionRef>> retries;
+  for (auto held = actions.begin(); held != actions.end(); ++held) {
+    if (!held->held_by || held->has_effect || !held->error.empty()) continue;
+    const auto retry = std::find_if(std::next(held), actions.end(), [&held](const Action& one) {
+      return one.has_effect && one.client == held->client && one.kind == held->kind &&
+             one.call == held->call && one.place == held->place && one.offset == held->offset &&
+             std::ranges::equal(one.records, held->records, {}, &Record::content, &Record::content);
+    });
+    const auto is_taken = [&retry](const auto& pair) { return pair.second == retry; };
+    if (retry != actions.end() && std::ranges::none_of(retries, is_taken)) retries.emplace_back(held, retry);
+  }
+  return retries;
+}
+
 }  // namespace
 
 Records records_in(const json::object& from, const std::string& topic) {
@@ -356,8 +372,9 @@ void Draft::settle_sends() {
 
 void Draft::finish() {
   for (const auto& [operation, command] : pending_) command->is_background = true;
-  settle_sends();
   std::list<Action>& actions = transcript_.actions;
+  const auto retries = retries_of_held(actions);
+  settle_sends();
   // A simulated producer repeats by itself a batch whose response a fault has taken.
   std::map<std::size_t, std::pair<Record::Content, Detail>> struck;
   std::optional<Detail> last_hit;
@@ -369,6 +386,12 @@ void Draft::finish() {
     const auto before = struck.extract(*at->client);
     if (before && before.mapped().first == at->records.front().content()) at->unless = before.mapped().second;
     if (fault && fault == last_hit) struck[*at->client] = {at->records.front().content(), *fault};
+  }
+  // With its hold, the first attempt stands for both, because a simulated client retries too.
+  for (const auto& [held, retry] : retries) {
+    if (!std::exchange(held->has_effect, true)) held->needs = held->held_by;
+    held->is_retried = true;
+    retry->unless = held->held_by;
   }
   actions.remove_if([](const Action& action) { return !action.has_effect && action.error.empty(); });
   expand_loads(actions, std::ssize(cluster().broker_ids()));

@@ -91,6 +91,7 @@ class StepWriter {
 
   Conversion write() {
     for (const Action& action : transcript_.actions) {
+      if (action.unless && action.client) await_retry(action);
       if ((action.needs && !has(*action.needs)) ||
           (action.unless && (has(*action.unless) || has(kOriginalRules))))
         continue;
@@ -100,6 +101,7 @@ class StepWriter {
       if (steps().size() == before) continue;
       const bool is_held = action.held_by && has(*action.held_by);
       if (is_held) run_in_background(steps().back());
+      if (is_held && action.is_retried) await_hold(action, before);
       written_ns_ = std::max(now_ns_, is_held ? 0 : action.end_ns);
     }
     now_ns_ = transcript_.end_ns;
@@ -160,6 +162,26 @@ class StepWriter {
     step.name = "step " + std::to_string(steps().size());
     step.background = step.may_fail = true;
     step.expect.reset();
+  }
+  // What overtakes a request must wait until the rule holds that. Its steps begin at `first`.
+  void await_hold(const Action& action, std::size_t first) {
+    for (std::size_t i = first; i + 1 < steps().size(); ++i) {
+      if (steps()[i].word() != "send") continue;
+      run_in_background(steps()[i]);
+      steps()[i].name = "step " + std::to_string(i + 1);
+    }
+    held_steps_[*action.client] = steps().back().name;
+    const auto rule = unawaited_holds_.extract(*action.held_by);
+    if (rule.empty()) return;
+    Step& step = add({{"get", "rule"}, {"rule", rule.mapped()}});
+    step.expect = json::object{{"holding", 1}};
+    step.within_ms = kFinalState_ms;
+  }
+  void await_retry(const Action& retry) {
+    const auto held = held_steps_.extract(*retry.client);
+    if (held.empty()) return;
+    now_ns_ = retry.begin_ns;
+    add({{"get", "operation"}, {"id", held.mapped()}});
   }
   void relax(Step& step) {
     if (has(kResults)) return;
@@ -276,6 +298,7 @@ class StepWriter {
     if (action.client) call["client"] = actor_for(action).name;
     const std::string rule = "rule " + std::to_string(number_at(call, "rule"));
     if (word == "add_rule" && (has(kOriginalRules) || action.adds_hold)) rules_.insert(rule);
+    if (action.adds_hold) unawaited_holds_[*action.needs] = rule;
     // Simulated clients have other names.
     if (action.adds_hold && transcript_.has_real_clients) call.erase("client_id");
     if (word.ends_with("_rule") && !rules_.contains(rule)) return;
@@ -490,8 +513,10 @@ class StepWriter {
   std::set<const Action*> leading_offsets_;  // Records follow them in their transaction.
   std::set<std::string> names_;
   std::set<std::string> rules_;
-  std::set<std::string> batched_;          // The topics that have got batches of several records.
-  std::set<std::string> deserted_groups_;  // A member has died without leaving.
+  std::map<Detail, std::string> unawaited_holds_;  // The names of their rules.
+  std::map<std::size_t, std::string> held_steps_;  // By client.
+  std::set<std::string> batched_;                  // The topics that have got batches of several records.
+  std::set<std::string> deserted_groups_;          // A member has died without leaving.
 };
 
 }  // namespace

@@ -83,6 +83,7 @@ struct Action {
   int http_status = 0;              // Of a REST request that has got its response.
   bool is_background = false;       // The next action began before this command had its response.
   std::optional<Detail> held_by{};  // With that detail, a rule holds this action while others go on.
+  bool is_retried = false;          // It was held and never confirmed, and its client has sent it again.
   bool adds_hold = false;           // It adds a rule that holds a step of the cluster.
   std::optional<Detail> needs{};
   std::optional<Detail> unless{};  // That detail brings this action about by itself.

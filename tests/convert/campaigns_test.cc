@@ -40,9 +40,9 @@ Converted convert(const std::string& recording, const std::string& flags, const 
                ("'" WT_PROGRAMS "/wavetank' " + arguments + " '" + file + "' >'" + file + ".log' 2>&1")
                    .c_str()) == 0;
   };
-  // A scenario that admits to lacking a problem of the diagnosis must still have the same records.
+  // A scenario that admits to lacking a fault or a diagnosed problem must still have the same records.
   const bool is_whole = run("convert '" + recording + "' " + flags + " -o");
-  Converted converted{is_whole || text_of(file + ".log").find("it has the final state") != std::string::npos,
+  Converted converted{is_whole || text_of(file + ".log").find("has the final state") != std::string::npos,
                       text_of(file)};
   std::ifstream log(file + ".log");
   for (std::string line; std::getline(log, line);) {

@@ -227,7 +227,7 @@ class Recordings(Conversions):
 
 
 class Services(Conversions):
-    def record_trouble(self, trouble):
+    def record_trouble(self, *trouble):
         sys.path.append(str(TESTS / "interop"))  # for the modules that clients.py imports
         clients = runpy.run_path(str(TESTS / "interop/clients.py"))
         try:
@@ -235,7 +235,7 @@ class Services(Conversions):
         except clients["CannotBeHad"] as reason:
             self.skipTest(str(reason))
         self.wavetank("serve", "--topic", "orders", "--topic", "payments", "--record", "run.wtj", "--",
-                      python, "-B", TESTS / "convert/troubles.py", trouble)
+                      python, "-B", TESTS / "convert/troubles.py", *trouble)
 
     def test_does_not_call_a_consumer_silent_whose_records_are_shrunk_away(self):
         self.record_trouble("two_readers")
@@ -248,6 +248,18 @@ class Services(Conversions):
             with self.subTest(trouble):
                 self.record_trouble(trouble)
                 self.assertIn(text, self.convert("run.wtj"))
+
+    def test_keeps_the_append_of_a_stale_leader(self):
+        for point in ("append.wal.durable", "append.head.before", "append.head.committed"):
+            for is_idempotent in ("true", "false"):
+                with self.subTest(point=point, is_idempotent=is_idempotent):
+                    self.record_trouble("stale_leader", point, "enable.idempotence", is_idempotent)
+                    self.assert_in_order(self.convert("run.wtj"), point, '"tea"', "move_leader", '"jam"',
+                                         "release_rule")
+
+    def test_says_that_a_fault_is_dropped(self):
+        self.record_trouble("stale_leader", "append.head.before", "acks", "0")
+        self.assertIn("lacks 1 fault that fired", self.wavetank("convert", "run.wtj", code=3).stderr)
 
     def test_shrinks_while_a_check_of_the_history_fails(self):
         recording = STORED / "a43c02b3/recordings/replicated_unclean_quorum.wtj"

@@ -58,6 +58,21 @@ def held_marker():
     producer.commit_transaction(60)
 
 
+def stale_leader():
+    def command(name, **fields):
+        urllib.request.urlopen(f"{os.environ['WAVETANK_CONTROL']}/v1/commands/{name}", json.dumps(fields).encode())
+
+    point, setting, value = sys.argv[2:]
+    command("add_rule", point=point, topic="orders", action="hold", once=True)
+    producer = Producer({**COMMON, setting: value})
+    producer.produce("orders", "tea")
+    urllib.request.urlopen(os.environ["WAVETANK_CONTROL"] + "/v1/rules/1/wait?hits=1&timeout_ms=60000")
+    command("move_leader", topic="orders")
+    command("write_records", topic="orders", records=[{"value": "jam"}])
+    command("release_rule", rule=1)
+    producer.flush(60)
+
+
 globals()[sys.argv[1]]()
 # A normal exit would wait for the threads of librdkafka.
 os._exit(0)
