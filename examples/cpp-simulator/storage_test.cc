@@ -3,6 +3,22 @@
 
 #include "support.h"
 
+// sample: stale_leader
+TEST_CASE("The storage fences a stale leader", "[embed]") {
+  wavetank::Cluster cluster;
+  cluster.create_topic("ledger");
+  const int stale = cluster.partition("ledger").leader;
+  cluster.on("append.wal.durable").topic("ledger").once().move_leader();
+  cluster.on("append.head.before").topic("ledger").once().delay(std::chrono::milliseconds(100));
+
+  REQUIRE(wavetank::sim::Producer(cluster).send("ledger", "debit"));
+
+  CHECK(cluster.partition("ledger").leader != stale);
+  CHECK(cluster.records("ledger").size() == 1);
+  CHECK(cluster.timeline().find("is fenced by the storage") != std::string::npos);
+}
+// end of sample
+
 // sample: shared_storage
 TEST_CASE("An open transaction holds the LSO across a failover", "[embed]") {
   wavetank::Cluster cluster;

@@ -39,6 +39,13 @@ bool IncidentEvents::on_record(const TraceRecord& record, const TracedTexts& tex
     case ("pulsar.producer.fenced"_label).hash():
       add_pulsar_fence(record, texts);
       return true;
+    case ("partition.append.fenced"_label).hash():
+      events_
+          .add(TimelineEvent::Kind::broker, absl::StrCat("broker ", record.b),
+               absl::StrCat("is fenced by the storage, which takes no append to ", texts.behind(record.a),
+                            " from leader epoch ", record.c))
+          .failed = true;
+      return true;
     case ("share.dead_letters.range"_label).hash():
       letters_ = {texts.behind(record.a), static_cast<std::int64_t>(record.b),
                   static_cast<std::int64_t>(record.c)};

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/timeline/log_facts.h"
 #include "harness/timeline/text.h"
+#include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/records/record.h"
 #include "sim/kernel/refusals.h"
 
@@ -13,6 +14,13 @@ namespace wt::harness {
 namespace {
 
 using Bytes = std::optional<std::span<const std::uint8_t>>;
+
+constexpr std::size_t kMostUnacknowledged = 64;
+constexpr std::int64_t kFarthestTwin = 10'000;
+constexpr const char* kKafkaRetry =
+    ": it retried a batch that was stored but not acknowledged, and enable.idempotence is off.";
+constexpr const char* kPulsarRetry =
+    ": it sent the message again after it got no receipt, and deduplication is off.";
 
 bool same_bytes(const Bytes& one, const Bytes& other) {
   return one && other ? std::ranges::equal(*one, *other) : one.has_value() == other.has_value();
@@ -46,8 +54,20 @@ bool begin_alike(const formats::Entry& one, const formats::Entry& other) {
 bool Retries::on_record(const TraceRecord& record, const TracedTexts& texts) {
   switch (record.label->hash) {
     case ("kafka.produce.writer"_label).hash():
+    case ("partition.attempt.writer"_label).hash():
     case ("pulsar.publish.writer"_label).hash():
       writer_ = {texts.behind(record.a), texts.behind(record.b), record.c};
+      return true;
+    case ("partition.attempt"_label).hash():
+      if (attempts_.size() == kMostUnacknowledged) attempts_.pop_front();
+      attempts_.push_back({writer_, static_cast<std::int64_t>(record.a), static_cast<std::int32_t>(record.b),
+                           static_cast<std::uint32_t>(record.c), record.time_ns});
+      return true;
+    case ("partition.attempt.closed"_label).hash():
+      std::erase_if(attempts_, [&record](const Attempt& one) {
+        return std::cmp_equal(one.offset, record.b) && std::cmp_equal(one.leader_epoch, record.c) &&
+               subject_key(one.writer.place, low_of(one.writer.detail)) == record.a;
+      });
       return true;
     case ("kafka.produce.stored"_label).hash():
       add_kafka_write(record);
@@ -70,7 +90,6 @@ bool Retries::on_record(const TraceRecord& record, const TracedTexts& texts) {
 }
 
 void Retries::add_kafka_write(const TraceRecord& record) {
-  constexpr std::size_t kMostUnacknowledged = 64;
   const auto offset = static_cast<std::int64_t>(record.a);
   const std::int32_t partition = low_of(writer_.detail);
   if (record.c != 0) {
@@ -102,8 +121,7 @@ void Retries::add_pulsar_write(const TraceRecord& record) {
   incident.trouble = {
       Trouble::Kind::duplicate,
       absl::StrCat("The Pulsar producer ", writer_.client, " has stored a duplicate in ", writer_.place,
-                   ", as the entries ", *first, " and ", record.a,
-                   ": it sent the message again after it got no receipt, and deduplication is off."),
+                   ", as the entries ", *first, " and ", record.a, kPulsarRetry),
       {writer_.place}};
 }
 
@@ -129,7 +147,6 @@ void Retries::add_pulsar_drop(const TraceRecord& record) {
 
 void Retries::search_twin(Unacknowledged& write) {
   constexpr int kMostEarlier = 32;
-  constexpr std::int64_t kFarthest = 10'000;
   const formats::EntryHeader& own = write.entry.header;
   const broker::Partition* const log = leader_log(cluster_, write.writer.place, low_of(write.writer.detail));
   // A replicated log may have lost the first copy.
@@ -146,28 +163,57 @@ void Retries::search_twin(Unacknowledged& write) {
     before = other ? std::min(before - 1, other->header.base_offset) : 0;
   }
   write.searched_end = std::max(write.searched_end, own.next_offset());
-  while (!write.twin && write.searched_end < std::min(log->high_watermark(), own.next_offset() + kFarthest)) {
+  while (!write.twin &&
+         write.searched_end < std::min(log->high_watermark(), own.next_offset() + kFarthestTwin)) {
     const auto other = look_at(write.searched_end);
     write.searched_end = other ? other->header.next_offset() : write.searched_end + 1;
   }
 }
 
+// The log has the attempt if its offset belongs to its leader's epoch. The checksum covers the client's
+// timestamps.
+void Retries::search_twin(Attempt& attempt) {
+  const broker::Partition* const log =
+      leader_log(cluster_, attempt.writer.place, low_of(attempt.writer.detail));
+  if (log == nullptr || log->epochs().epoch_at(attempt.offset) != attempt.leader_epoch) return;
+  std::int64_t& next = attempt.searched_end;
+  next = std::max(next, attempt.offset);
+  while (!attempt.twin && next < std::min(log->high_watermark(), attempt.offset + kFarthestTwin)) {
+    std::optional<formats::Entry> other = cached_entry(*log, next, false);
+    next = other ? other->header.next_offset() : next + 1;
+    if (other && other->header.base_offset > attempt.offset && other->header.crc == attempt.crc)
+      attempt.twin = std::move(other);
+  }
+}
+
 void Retries::examine(Findings& found) {
   std::set<std::pair<std::string, std::string>> named;
+  const auto name = [&](const Writer& writer, bool is_pulsar, std::int64_t own, std::int64_t twin,
+                        TimeNs time_ns) {
+    const std::string partition = absl::StrCat(writer.place, "-", low_of(writer.detail));
+    if (!named.emplace(writer.client, partition).second ||
+        history_.incidents.contains("resent " + partition + " " + writer.client))
+      return;
+    const auto sentence = [&] {
+      return absl::StrCat(is_pulsar ? "The Pulsar producer " + writer.client : client_text(writer.client),
+                          " has stored a duplicate in ", partition, ", at the offsets ", std::min(own, twin),
+                          " and ", std::max(own, twin), is_pulsar ? kPulsarRetry : kKafkaRetry);
+    };
+    found.affect(Trouble::Kind::duplicate, writer.client, partition, sentence, time_ns);
+  };
   for (Unacknowledged& write : unacknowledged_) {
     if (!write.twin) search_twin(write);
-    const std::string partition = absl::StrCat(write.writer.place, "-", low_of(write.writer.detail));
-    if (!write.twin || !named.emplace(write.writer.client, partition).second) continue;
-    const std::int64_t own = write.entry.header.base_offset;
-    found.affect(
-        Trouble::Kind::duplicate, write.writer.client, partition,
-        [&] {
-          return absl::StrCat(
-              client_text(write.writer.client), " has stored a duplicate in ", partition, ", at the offsets ",
-              std::min(own, *write.twin), " and ", std::max(own, *write.twin),
-              ": it retried a batch that was stored but not acknowledged, and enable.idempotence is off.");
-        },
-        write.time_ns);
+    if (write.twin) name(write.writer, false, write.entry.header.base_offset, *write.twin, write.time_ns);
+  }
+  for (Attempt& attempt : attempts_) {
+    search_twin(attempt);
+    if (!attempt.twin) continue;
+    const bool is_pulsar = attempt.twin->header.kind == formats::PayloadKind::kPulsarEntry;
+    if (is_pulsar) {
+      const auto message = formats::read_pulsar_payload(attempt.twin->payload);
+      if (message.ok()) attempt.writer.client = message->metadata.producer_name;
+    }
+    name(attempt.writer, is_pulsar, attempt.offset, attempt.twin->header.base_offset, attempt.time_ns);
   }
 }
 
@@ -180,6 +226,7 @@ std::string Retries::writer_without_acks(const broker::replicated::Loss& loss) c
 
 void Retries::forget() {
   unacknowledged_.clear();
+  attempts_.clear();
   one_way_.clear();
   messages_.clear();
 }

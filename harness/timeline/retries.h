@@ -42,6 +42,16 @@ class Retries {
     std::int64_t searched_end = 0;
     std::optional<std::int64_t> twin{};  // the offset of the other copy
   };
+  // An entry that a leader began to append and never reported, because it crashed, was replaced or timed out.
+  struct Attempt {
+    Writer writer;
+    std::int64_t offset = 0;
+    std::int32_t leader_epoch = 0;
+    std::uint32_t crc = 0;
+    TimeNs time_ns = 0;
+    std::int64_t searched_end = 0;
+    std::optional<formats::Entry> twin{};
+  };
   struct OneWay {
     std::string client;
     std::int64_t begin = 0;
@@ -52,12 +62,14 @@ class Retries {
   void add_pulsar_write(const TraceRecord& record);
   void add_pulsar_drop(const TraceRecord& record);
   void search_twin(Unacknowledged& write);
+  void search_twin(Attempt& attempt);
 
   cluster::Cluster& cluster_;
   EventList& events_;
   TroubleHistory& history_;
   Writer writer_;
   std::deque<Unacknowledged> unacknowledged_;
+  std::deque<Attempt> attempts_;
   std::map<std::uint64_t, OneWay> one_way_;  // the latest adjacent writes with acks=0, by subject_key()
   // The entries of Pulsar messages, by the hash of partition and producer, the sequence id and the content.
   std::map<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, std::optional<std::uint64_t>> messages_;
