@@ -4,6 +4,7 @@
 
 #include "harness/convert/run_troubles.h"
 #include "harness/scenario/play.h"
+#include "harness/timeline/mismatches.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -41,6 +42,7 @@ std::vector<std::string> missing_troubles(const scenario::Scenario& written, con
   }
   std::vector<std::string> missing;
   for (const Trouble& recorded : transcript.troubles) {
+    if (recorded.error == kAdvice) continue;
     // Simulated clients have other names and times, and make other requests.
     const auto twin = std::ranges::find_if(own, [&recorded](const Trouble& one) {
       return one.kind == recorded.kind && one.error == recorded.error &&

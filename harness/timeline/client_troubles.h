@@ -13,7 +13,8 @@ struct ClientTroubles {
       : refusals(cluster, history),
         retries(cluster, events, history),
         readers(cluster, history),
-        subscribers(cluster, events, history) {}
+        subscribers(cluster, events, history),
+        cluster_(cluster) {}
 
   // Returns false if records with that label do not matter until the next refusal.
   bool on_record(const TraceRecord& record, const TracedTexts& texts) {
@@ -28,6 +29,10 @@ struct ClientTroubles {
     retries.examine(found);
     readers.examine(patience, found);
     subscribers.examine(patience, found);
+    Audience audience;
+    readers.add_to(audience);
+    subscribers.add_to(audience);
+    examine_similar_topics(cluster_, audience, patience, found);
   }
   void forget() {
     refusals.forget();
@@ -40,6 +45,9 @@ struct ClientTroubles {
   Retries retries;
   Readers readers;
   Subscribers subscribers;
+
+ private:
+  cluster::Cluster& cluster_;
 };
 
 }  // namespace wt::harness

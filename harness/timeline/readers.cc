@@ -288,6 +288,35 @@ std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Pa
                       ", so it skipped ", skipped);
 }
 
+void Readers::add_to(Audience& audience) const {
+  for (const auto& [name, consumer] : consumers_) {
+    for (const auto& place : consumer.received_partitions) audience.read.insert(place.first);
+    for (const auto& [place, start] : consumer.starts) {
+      audience.read.insert(place.first);
+      audience.waiting[place.first] = {consumer_text(name.group, consumer.client), consumer.first_ns};
+    }
+  }
+}
+
+// Only the last record that each connection has fetched is looked at.
+void Readers::examine_schemas(const Name& name, const Consumer& consumer, Findings& found) const {
+  const std::string who = consumer_text(name.group, consumer.client);
+  for (const auto& [topic, number] : consumer.received_partitions) {
+    const broker::Partition* const log = leader_log(cluster_, topic, number);
+    for (const std::uint64_t connection : consumer.connections) {
+      const auto reader = readers_.find({subject_key(topic, number), connection});
+      if (log == nullptr || reader == readers_.end() || reader->second.next <= log->log_start_offset())
+        continue;
+      const std::string cause = pulsar_data_for_registry(cluster_, *log, reader->second.next - 1);
+      if (cause.empty()) continue;
+      found.affect(
+          Trouble::Kind::silent, "schema\n" + who, log->identity().name(),
+          [&] { return absl::StrCat(who, " ", cause, "."); }, consumer.last_ns, kAdvice);
+      break;
+    }
+  }
+}
+
 void Readers::examine(const Patience& patience, Findings& found) {
   members_.examine(patience, found);
   if (has_lost_track_) return;
@@ -295,6 +324,7 @@ void Readers::examine(const Patience& patience, Findings& found) {
   for (const auto& entry : consumers_) {
     const Name& name = entry.first;
     const Consumer& consumer = entry.second;
+    examine_schemas(name, consumer, found);
     if (cluster_.kernel().now() - consumer.first_ns < patience.held_ns) continue;
     for (const auto& [place, start] : consumer.starts) {
       const broker::Partition* const log = leader_log(cluster_, place.first, place.second);

@@ -14,6 +14,7 @@
 
 #include "harness/timeline/idle_members.h"
 #include "harness/timeline/log_facts.h"
+#include "harness/timeline/mismatches.h"
 #include "harness/timeline/traced_texts.h"
 #include "harness/timeline/trouble_history.h"
 #include "harness/timeline/waiting_members.h"
@@ -32,6 +33,7 @@ class Readers {
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
   void examine(const Patience& patience, Findings& found);
+  void add_to(Audience& audience) const;
   void forget();
 
   // Whether a consumer of the group still has a connection over which it has fetched.
@@ -86,6 +88,7 @@ class Readers {
   };
 
   std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
+  void examine_schemas(const Name& name, const Consumer& consumer, Findings& found) const;
   void add_assignment(const TraceRecord& record);
   void add_lookup(const TraceRecord& record);
   std::optional<Lookup> take_lookup(std::uint64_t partition, std::int64_t offset);

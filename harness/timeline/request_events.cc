@@ -1,9 +1,12 @@
 #include "harness/timeline/request_events.h"
 
 #include "harness/timeline/text.h"
+#include "sim/cluster/member_connections.h"
+#include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
+#include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/trace_text.h"
 
 namespace wt::harness {
@@ -12,6 +15,25 @@ namespace {
 std::string details_of(const schema::AnyMessage& body, schema::Version version) {
   constexpr std::size_t kMost_bytes = 4096;
   return shortened(kafka::trace_text(body.table(), body.object(), version), kMost_bytes);
+}
+
+// Java's consumer commits at each interval, whether it has moved or not.
+bool repeats_offsets(const cluster::Cluster& cluster, const kafka::OffsetCommitRequest& commit,
+                     const controller::MetadataImage* image) {
+  const auto shard = cluster::shard_with_group(cluster, commit.group_id);
+  const kafka::OffsetStore::Topics* const stored =
+      shard == nullptr ? nullptr : shard->offsets().find(commit.group_id);
+  if (stored == nullptr || image == nullptr) return false;
+  for (const auto& topic : commit.topics) {
+    const controller::TopicState* const by_id = image->topic(topic.topic_id);
+    const auto offsets = stored->find(by_id == nullptr ? topic.name : by_id->name);
+    if (offsets == stored->end()) return false;
+    for (const auto& partition : topic.partitions) {
+      const auto last = offsets->second.find(partition.partition_index);
+      if (last == offsets->second.end() || last->second.offset != partition.committed_offset) return false;
+    }
+  }
+  return true;
 }
 
 }  // namespace
@@ -42,6 +64,8 @@ void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::Any
   follow_newcomers(seen, body);
   Waiting waiting;
   waiting.request = describe_request(seen, body, image_of(seen.broker));
+  if (const auto* const commit = body.get<kafka::OffsetCommitRequest>())
+    waiting.request.routine = repeats_offsets(cluster_, *commit, image_of(seen.broker));
   if (body.get<kafka::FetchRequest>() != nullptr) update_fetch_offsets(body, fetch_offsets_[seen.connection]);
   TimelineEvent& event = waiting.event;
   event.kind = TimelineEvent::Kind::request;

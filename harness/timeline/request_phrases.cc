@@ -55,9 +55,10 @@ Content content_of(const std::optional<SliceList>& records, std::int64_t from = 
 bool is_routine(std::string_view api) {
   constexpr auto kRoutine = std::to_array<std::string_view>(
       {"Fetch", "Heartbeat", "ConsumerGroupHeartbeat", "Metadata", "FindCoordinator", "ApiVersions",
-       "ListOffsets", "StreamsGroupHeartbeat", "ShareGroupHeartbeat", "GetTelemetrySubscriptions",
+       "OffsetFetch", "StreamsGroupHeartbeat", "ShareGroupHeartbeat", "GetTelemetrySubscriptions",
        "PushTelemetry"});
-  return std::find(kRoutine.begin(), kRoutine.end(), api) != kRoutine.end();
+  return api.starts_with("List") || api.find("Describe") != std::string_view::npos ||
+         std::find(kRoutine.begin(), kRoutine.end(), api) != kRoutine.end();
 }
 
 // Partitions that a produce or fetch names beside the first.

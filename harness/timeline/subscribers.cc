@@ -65,6 +65,10 @@ bool Subscribers::on_record(const TraceRecord& record, const TracedTexts& texts)
     case ("pulsar.subscription.begins"_label).hash():
       add_start(record);
       return true;
+    case ("pulsar.consumer.schema"_label).hash():
+      remembered(remembered(subscriptions_, {place_.topic, place_.name}).schema_types,
+                 texts.behind(record.a)) = texts.behind(record.b);
+      return true;
     case ("pulsar.consumer.leaves"_label).hash():
       add_departure(record.a);
       return true;
@@ -101,6 +105,54 @@ void Subscribers::forget() {
   drops_.clear();
 }
 
+pulsar::TopicPtr Subscribers::traced_topic() const {
+  const controller::ImagePtr image = cluster_.image();
+  const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(place_.topic);
+  const pulsar::Topics* const topics = cluster_.pulsar_topics(place_.broker);
+  if (state == nullptr || topics == nullptr) return nullptr;
+  const pulsar::TopicPtr topic = topics->loaded(state->topic_id, place_.partition);
+  return topic != nullptr && topic->is_open() ? topic : nullptr;
+}
+
+// Without a retention, Pulsar keeps only the backlog. It looks for the rest every two minutes.
+bool Subscribers::is_unretained(std::int64_t ordinal) const {
+  const pulsar::TopicPtr topic = traced_topic();
+  if (topic == nullptr || topic->limits().inactive.retention_min != 0) return false;
+  const auto holds_it = [ordinal](const auto& one) {
+    return one.second->cursor().is_durable() && one.second->cursor().acks().mark() <= ordinal;
+  };
+  const broker::Partition& log = *topic->shared_partition();
+  if (log.settings().compacted || ordinal < log.ordinals().start ||
+      std::ranges::any_of(topic->subscriptions(), holds_it))
+    return false;
+  const std::optional<TimeNs> since_ns = unread_since(log, ordinal, true);
+  return since_ns &&
+         cluster_.kernel().now() - std::max(*since_ns, cluster_.kernel().epoch()) >= 2 * kMinute_ns;
+}
+
+std::string Subscribers::advice_for(const broker::Partition& log, const pulsar::Consumer& consumer,
+                                    const Past& past) const {
+  if (const auto type = past.schema_types.find(consumer.candidate.name);
+      type != past.schema_types.end() && consumer.last_ordinal >= 0) {
+    std::string cause = registry_data_for_pulsar(cluster_, log, consumer.last_ordinal, type->second);
+    if (!cause.empty()) return cause;
+  }
+  const auto start = past.starts.find(log.identity().index);
+  if (start == past.starts.end() || !start->second.is_unretained || consumer.compaction != nullptr) return "";
+  return absl::StrCat(
+      "began with messages of ", log.identity().name(),
+      " that Pulsar could have deleted: no subscription held them, and the topic has no retention");
+}
+
+void Subscribers::add_to(Audience& audience) const {
+  for (const auto& [key, past] : subscriptions_) {
+    audience.read.insert(key.first);
+    if (std::ranges::none_of(past.consumers, [](const auto& one) { return one.second.has_received; }))
+      audience.waiting[key.first] = {"The subscription " + key.second,
+                                     std::max(past.began_ns, history_.reset_ns)};
+  }
+}
+
 void Subscribers::add_start(const TraceRecord& record) {
   Past& past = remembered(subscriptions_, {place_.topic, place_.name});
   // A subscription that is made again after an unsubscribe is another one.
@@ -110,7 +162,8 @@ void Subscribers::add_start(const TraceRecord& record) {
   const bool has_expired = log != nullptr && log->log_start_offset() == log->log_end_offset() &&
                            history_.expired_before.contains(subject_key(place_.topic, place_.partition));
   past.starts[place_.partition] = {static_cast<std::int64_t>(record.a),
-                                   static_cast<std::int64_t>(record.a - record.b), has_expired};
+                                   static_cast<std::int64_t>(record.a - record.b), has_expired,
+                                   is_unretained(static_cast<std::int64_t>(record.a))};
 }
 
 void Subscribers::add_eviction(const TraceRecord& record) {
@@ -129,12 +182,8 @@ void Subscribers::add_eviction(const TraceRecord& record) {
 }
 
 void Subscribers::add_departure(std::uint64_t key) {
-  const controller::ImagePtr image = cluster_.image();
-  const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(place_.topic);
-  const pulsar::Topics* const topics = cluster_.pulsar_topics(place_.broker);
-  if (state == nullptr || topics == nullptr) return;
-  const pulsar::TopicPtr topic = topics->loaded(state->topic_id, place_.partition);
-  const auto subscription = topic == nullptr || !topic->is_open() ? nullptr : topic->find(place_.name);
+  const pulsar::TopicPtr topic = traced_topic();
+  const auto subscription = topic == nullptr ? nullptr : topic->find(place_.name);
   if (subscription == nullptr) return;
   // The others are noted too, because the cause of their silence may be the one that leaves.
   constexpr std::size_t kFewConsumers = 16;
@@ -206,6 +255,8 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
     const std::int32_t number = log.identity().index;
     if (std::string wrong = wrong_delivery(log, subscription, consumer); !wrong.empty())
       known.wrong_deliveries.try_emplace(number, Note{std::move(wrong), true, consumer.last.sent_ns});
+    if (std::string advice = advice_for(log, consumer, past); !advice.empty())
+      known.advice.try_emplace(number, Note{std::move(advice), true, consumer.last.sent_ns});
     Note& again = known.redeliveries.try_emplace(number, Note{"", true, consumer.last.sent_ns}).first->second;
     again.cause = uncounted_redelivery(log, subscription, consumer);
     if (again.cause.empty()) known.redeliveries.erase(number);
@@ -284,15 +335,19 @@ void Subscribers::examine_drops(const Patience& patience, Findings& found) const
 void Subscribers::examine_deliveries(const Patience& patience, Findings& found) const {
   for (const auto& [key, past] : subscriptions_) {
     for (const auto& [name, consumer] : past.consumers) {
+      const std::string who =
+          absl::StrCat("The ", subscriber_text(name), " of the subscription ", key.second, " ");
+      const auto report = [&, topic = key.first](std::int32_t number, const Note& note, const char* error) {
+        found.affect(
+            Trouble::Kind::subscription, absl::StrCat(topic, "\n", who, error),
+            absl::StrCat(topic, "-", number), [&] { return absl::StrCat(who, note.cause, "."); },
+            note.since_ns, error);
+      };
       const bool is_wrong = !consumer.wrong_deliveries.empty();
       for (const auto& [number, note] : is_wrong ? consumer.wrong_deliveries : consumer.redeliveries) {
-        if (!is_wrong && cluster_.kernel().now() - note.since_ns < patience.held_ns) continue;
-        const std::string text = absl::StrCat("The ", subscriber_text(name), " of the subscription ",
-                                              key.second, " ", note.cause, ".");
-        found.affect(
-            Trouble::Kind::subscription, absl::StrCat(key.first, "\n", key.second, "\n", name),
-            absl::StrCat(key.first, "-", number), [&text] { return std::string(text); }, note.since_ns);
+        if (is_wrong || cluster_.kernel().now() - note.since_ns >= patience.held_ns) report(number, note, "");
       }
+      for (const auto& [number, note] : consumer.advice) report(number, note, kAdvice);
     }
   }
 }

@@ -3,16 +3,19 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "harness/timeline/event.h"
+#include "harness/timeline/mismatches.h"
 #include "harness/timeline/traced_texts.h"
 #include "harness/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
 
 namespace wt::pulsar {
 class Subscription;
+class Topic;
 struct Consumer;
 }  // namespace wt::pulsar
 
@@ -27,6 +30,7 @@ class Subscribers {
   // Notes how the attached consumers are doing. Those that leave are noted when they do.
   void observe(const broker::Partition& log, const pulsar::Subscription& subscription);
   void examine(const Patience& patience, Findings& found) const;
+  void add_to(Audience& audience) const;
   void forget();
   // Whether the last consumer has lost its connection with work left, instead of closing.
   bool is_abandoned(const broker::Partition& log, const pulsar::Subscription& subscription) const;
@@ -46,16 +50,19 @@ class Subscribers {
     // These two come from delivery_facts.h. The first stays, and the second ends with an acknowledgement.
     std::map<std::int32_t, Note> wrong_deliveries;
     std::map<std::int32_t, Note> redeliveries;
+    std::map<std::int32_t, Note> advice;  // It stays too.
   };
   struct Start {
     std::int64_t ordinal = 0;
     std::int64_t skipped = 0;
     bool follows_expiry = false;
+    bool is_unretained = false;  // Pulsar could have deleted the first message by then.
   };
   struct Past {
     std::map<std::int32_t, Start> starts;
     std::map<std::string, Consumer> consumers;
-    TimeNs began_ns = 0;  // It is 0 if that was before a reset.
+    std::map<std::string, std::string> schema_types;  // By consumer, if it decodes a structure.
+    TimeNs began_ns = 0;                              // It is 0 if that was before a reset.
     bool is_abandoned = false;
     bool was_out_of_permits = false;
   };
@@ -82,6 +89,11 @@ class Subscribers {
   void examine_listings(const Patience& patience, Findings& found) const;
   void examine_drops(const Patience& patience, Findings& found) const;
   void examine_deliveries(const Patience& patience, Findings& found) const;
+  // Returns the topic of `place_`, or null if its broker does not serve it.
+  std::shared_ptr<pulsar::Topic> traced_topic() const;
+  bool is_unretained(std::int64_t ordinal) const;
+  std::string advice_for(const broker::Partition& log, const pulsar::Consumer& consumer,
+                         const Past& past) const;
   void add_start(const TraceRecord& record);
   void add_eviction(const TraceRecord& record);
   void add_departure(std::uint64_t key);

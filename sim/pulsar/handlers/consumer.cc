@@ -5,6 +5,7 @@
 #include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/connection.h"
+#include "sim/pulsar/schemas/types.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/subscription_trace.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -183,6 +184,13 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   if (refusal) {
     topic->forget_unused(subscription);
     co_return refusal;
+  }
+  const SchemaType type = command->schema ? command->schema->type : SchemaType::none;
+  if (type == SchemaType::avro || type == SchemaType::json || type == SchemaType::protobuf ||
+      type == SchemaType::protobuf_native) {
+    trace_subscription(process_, topic->shared_partition()->identity(), command->subscription);
+    const TraceValue name = process_.traced(consumer->candidate.name);
+    process_.trace("pulsar.consumer.schema"_label, name, process_.traced(schema_type_name(type)));
   }
   Receiver& attached = receivers_[command->consumer_id];
   attached.topic = topic;
