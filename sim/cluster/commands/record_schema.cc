@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/escaping.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/schemas/inspect.h"
 #include "sim/registry/formats.h"
 #include "sim/registry/names.h"
@@ -71,6 +72,23 @@ std::optional<RecordSchema> framed_schema(const registry::Subjects& subjects, co
     }
   }
   return first;
+}
+
+// The part of a message's metadata that PIP-420 has added. Brokers pass it on unread.
+struct ExternalMetadata {
+  Slice schema_id;
+  WT_HAS_TABLE;
+};
+WT_STRUCT(ExternalMetadata, WT_FIELD(schema_id).maybe(32));
+
+// Returns the id of the value's schema as Confluent frames it, or an empty text. A serializer may give the
+// bare id.
+std::string framing_in_metadata(const formats::MessageMetadata& message) {
+  constexpr char kMagicOfValue = '\xff';
+  const StatusOr<ExternalMetadata> external = protobuf::decode<ExternalMetadata>(protobuf::encode(message));
+  if (!external.ok() || !external->schema_id.text().starts_with(kMagicOfValue)) return "";
+  const std::string id(external->schema_id.text().substr(1));
+  return id.size() == kId_bytes ? kMagicOfId + id : id;
 }
 
 // Returns why a record of the entry does not hold all that its producer has encoded, or an empty text.
@@ -143,7 +161,26 @@ std::shared_ptr<const EntrySchema> RecordCodecs::schema_of_entry(const std::stri
     entry_schemas_[{topic, found->version}] =
         std::make_shared<const EntrySchema>(EntrySchema{schema, pulsar::decoders_of(found->schema)});
   }
-  const std::shared_ptr<const EntrySchema>& plain = entry_schemas_[{topic, found->version}];
+  std::shared_ptr<const EntrySchema> plain = entry_schemas_[{topic, found->version}];
+  if (found->type == "EXTERNAL" && cluster_.options().registry) {
+    const std::string id = framing_in_metadata(message->metadata);
+    const std::optional<Framing> framing = read_framing(known_subjects(), id);
+    if (const auto schema =
+            framing ? framed_schema(known_subjects(), *framing, topic + "-value") : std::nullopt) {
+      EntrySchema external{*schema, {}};
+      // Protobuf's message indexes may have come with the id.
+      external.decoders.value = [this, named = *schema, indexes = std::string(framing->rest)](
+                                    std::string_view data) -> StatusOr<std::string> {
+        const std::string context(registry::context_of(*named.subject));
+        const auto& codec = codec_of(context, *known_subjects().schema(*named.id, context));
+        StatusOr<registry::DecodedValue> decoded =
+            codec.ok() ? (*codec)->decode(indexes + std::string(data)) : codec.status();
+        if (!decoded.ok()) return decoded.status();
+        return std::move(decoded->json);
+      };
+      plain = std::make_shared<const EntrySchema>(std::move(external));
+    }
+  }
   const std::string obstacle = obstacle_in(message->metadata);
   if (obstacle.empty() && !message->metadata.ordering_key) return plain;
   EntrySchema obstructed = *plain;
@@ -203,6 +240,11 @@ DecodedRecord RecordCodecs::decode(const std::string& topic, const formats::Reco
   out.key = of_pulsar != nullptr && of_pulsar->decoders.key
                 ? decode_with(of_pulsar->schema, of_pulsar->decoders.key, record.key)
                 : decode_framed(topic, "key", record.key, record);
+  // A serializer may put the id both into the metadata and before the value.
+  if (of_pulsar != nullptr && of_pulsar->schema.id) {
+    out.value = decode_framed(topic, "value", record.value, record);
+    if (out.value.schema && out.value.schema->id == of_pulsar->schema.id) return out;
+  }
   // The value of any other Pulsar schema could look like the registry's framing by chance.
   const bool may_be_framed = of_pulsar == nullptr || of_pulsar->schema.type == "EXTERNAL";
   out.value = may_be_framed ? decode_framed(topic, "value", record.value, record)
