@@ -78,7 +78,7 @@ class Change {
     const std::size_t to = other.steps.size() - 1;
     if (from >= to) return;
     const std::size_t first = from + random_.below(to - from);
-    const std::size_t last = std::min(to, first + 1 + random_.below(4));
+    const std::size_t last = std::min<std::size_t>(to, first + 1 + random_.below(4));
     for (std::size_t i = last; i > first; --i) insert(at, fitted(other.steps[i - 1], plan_));
   }
 

@@ -106,7 +106,8 @@ void RetentionWatch::see_records(const cluster::json::object& call) {
   const auto note = [&](json_access::Members record) {
     for (const char* const field : {"headers", "header_list"}) {
       if (const cluster::json::value* const headers = record.find(field))
-        most_header_bytes_ = std::max(most_header_bytes_, std::ssize(cluster::json::serialize(*headers)));
+        most_header_bytes_ =
+            std::max<std::int64_t>(most_header_bytes_, std::ssize(cluster::json::serialize(*headers)));
     }
     if (const auto time_ms = json_access::optional_number(json_access::member(record, "timestamp_ms"))) {
       std::int64_t& oldest_ms =
@@ -219,7 +220,8 @@ std::optional<clients::Anomaly> RetentionWatch::check(const clients::History& hi
   const clients::Removals removals(history, audit, writes);
   std::int64_t record_bytes = 0;
   for (const clients::History::Write& write : history.writes)
-    record_bytes = std::max(record_bytes, std::ssize(write.value) + std::ssize(write.key.value_or("")));
+    record_bytes =
+        std::max<std::int64_t>(record_bytes, std::ssize(write.value) + std::ssize(write.key.value_or("")));
   record_bytes += most_header_bytes_ + kMostFraming_bytes;
   std::set<std::pair<clients::History::Place, std::string_view>> kept;
   for (const clients::History::Read& read : history.reads) {
