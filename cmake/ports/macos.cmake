@@ -8,6 +8,6 @@ set(CMAKE_C_COMPILER_TARGET arm64-apple-macos14)
 set(CMAKE_CXX_COMPILER_TARGET arm64-apple-macos14)
 set(CMAKE_INSTALL_NAME_TOOL llvm-install-name-tool-19)
 
-set(CMAKE_CXX_FLAGS_INIT "-stdlib++-isystem /usr/lib/llvm-19/include/c++/v1")
+set(CMAKE_CXX_FLAGS_INIT "-stdlib++-isystem ${CMAKE_OSX_SYSROOT}/usr/include/c++/v1")
 set(CMAKE_EXE_LINKER_FLAGS_INIT -fuse-ld=lld)
 set(CMAKE_SHARED_LINKER_FLAGS_INIT -fuse-ld=lld)

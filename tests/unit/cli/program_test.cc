@@ -399,7 +399,7 @@ TEST_CASE("serve ends when the process that started it is gone before the ready 
   CHECK((WIFEXITED(status) && WEXITSTATUS(status) == kExitDamaged));
 }
 
-#ifndef WT_SANITIZED
+#if WT_HAS_LINUX_FEATURES && !defined(WT_SANITIZED)
 TEST_CASE("run reserves memory for small objects unless its address space is limited") {
   // The program has begun when it opens its file, which is a named pipe.
   const auto reserves = [](const std::string& limit_kib) {
