@@ -164,9 +164,9 @@ TEST_CASE("formatting keeps comments and items wherever they stand") {
 }
 
 // A brace in a description is a placeholder or JSON that was not put into words, unless it belongs to a
-// schema.
+// schema or an HTTP body.
 static Step without_schema(Step step) {
-  if (step.word() == "registry_request") step.call.erase("body");
+  if (step.word() == "registry_request" || step.word() == "pulsar_admin_request") step.call.erase("body");
   for (const char* kind : {"pulsar_producer", "pulsar_consumer"}) {
     if (step.call.contains(kind)) step.call[kind].as_object().erase("schema");
   }
