@@ -56,6 +56,16 @@ void Conversation::commit(const PeerStep& last) {
     step->effects = static_cast<int>(std::clamp<std::int64_t>(step->rows, 1, INT16_MAX));
 }
 
+void Conversation::follow_savepoints(const RunEvent& statement) {
+  if (!is_in_transaction || savepoints.size() == kMostOpenSteps) savepoints.clear();
+  if (statement.name != "SAVEPOINT" && statement.name != "ROLLBACK") return;
+  std::string name = absl::AsciiStrToLower(statement.text.substr(statement.text.rfind(' ') + 1));
+  std::erase_if(name, [](char letter) { return letter == '"' || letter == '`'; });
+  if (statement.name == "SAVEPOINT") savepoints[name] = uncommitted.size();
+  for (; savepoints.contains(name) && uncommitted.size() > savepoints[name]; uncommitted.pop_back())
+    uncommitted.back()->is_undone = true;
+}
+
 std::string_view Conversation::buffered(std::string& buffer, std::string_view bytes) {
   is_lost = is_lost || buffer.size() > kMostPeerMessage_bytes;
   return buffer.append(bytes);
@@ -63,7 +73,9 @@ std::string_view Conversation::buffered(std::string& buffer, std::string_view by
 
 Access access_of_query(const RunEvent& statement, std::int64_t rows) {
   const std::string verb = statement.name.substr(0, statement.name.find(' '));
-  const bool only_reads = verb == "SELECT" ? !statement.name.ends_with("()") : verb == statement.name;
+  const bool only_reads = verb == "SELECT"
+                              ? !statement.name.ends_with("()") && !selects_own_function(statement.text)
+                              : verb == statement.name;
   return rows == 0 || only_reads ? Access::read : Access::unknown;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -20,8 +21,9 @@ enum class Access : std::uint8_t { login, read, unknown, write };
 
 // The state of one connection.
 struct Conversation {
-  std::vector<PeerStep> begun;        // by the latest bytes of the service
-  std::vector<PeerStep> uncommitted;  // the writes of the open transaction
+  std::vector<PeerStep> begun;                    // by the latest bytes of the service
+  std::vector<PeerStep> uncommitted;              // the writes of the open transaction
+  std::map<std::string, std::size_t> savepoints;  // So many of those precede each.
   bool is_request_whole = true;
   bool is_in_transaction = false;
   bool is_lost = false;  // The bytes are encrypted, or of another protocol.
@@ -36,6 +38,8 @@ struct Conversation {
   void fail(const PeerStep& step, const std::string& error);
   // The response to `last` has made the open writes final.
   void commit(const PeerStep& last);
+  // Takes a statement that has succeeded.
+  void follow_savepoints(const RunEvent& statement);
   // Appends to a reader's buffer, unless that would grow without bounds.
   std::string_view buffered(std::string& buffer, std::string_view bytes);
 };

@@ -318,6 +318,7 @@ class MysqlReader final : public PeerReader {
     if (!stays_open && step->name != "ROLLBACK") talk.commit(step);
     if (!stays_open) talk.uncommitted.clear();
     talk.is_in_transaction = stays_open;
+    talk.follow_savepoints(*step);
     return (status & kMoreResults) == 0;
   }
 

@@ -70,8 +70,12 @@ std::string bound_value(std::string_view bytes) {
   constexpr std::size_t kMostValue_bytes = 1000;
   std::string text = shortened(std::string(bytes.substr(0, 2 * kMostValue_bytes)), kMostValue_bytes);
   if (printable_lines(text) == text) return "'" + text + "'";
-  if (bytes.size() == 2 || ((bytes.size() == 4 || bytes.size() == 8) && bytes[0] == 0))
-    return std::to_string(take_big_endian(bytes, bytes.size()));
+  if (bytes.size() == 2 ||
+      ((bytes.size() == 4 || bytes.size() == 8) && (bytes[0] == 0 || bytes[0] == '\xff'))) {
+    const std::size_t free_bits = 64 - 8 * bytes.size();
+    return std::to_string(static_cast<std::int64_t>(take_big_endian(bytes, bytes.size()) << free_bits) >>
+                          free_bits);
+  }
   if (bytes.size() != kUuid_bytes) return "<binary>";
   text = absl::BytesToHexString(text);
   for (const std::size_t place : {20U, 16U, 12U, 8U}) text.insert(place, "-");
@@ -103,7 +107,7 @@ class PostgresReader final : public PeerReader {
     take_postgres_messages(responses_, [&](char type, std::string_view body) {
       if (type == 'D') take_row(body);
       if (type == 'C') take_tag(take_c_string(body), talk);
-      if (type == 's' && next_step()) talk.succeed(last_, "some rows", Access::read);
+      if (type == 's' && next_step()) take_suspension(talk);
       if (type == 'E') take_error(body, talk);
       if (type == 'Z') take_ready(body, talk);
       ends = ends || (type == 'Z' && awaited_.empty());
@@ -174,7 +178,15 @@ class PostgresReader final : public PeerReader {
     last_->rows = rows;
     talk.succeed(last_, has_rows ? result_of_query(*last_, rows, value_) : plain_result,
                  tag_reports_change(tag) ? Access::write : access_of_query(*last_, rows));
+    talk.follow_savepoints(*last_);
     if (tag.starts_with("COMMIT")) talk.commit(last_);
+  }
+
+  // A statement that writes has run to its end before its first row is returned.
+  void take_suspension(Conversation& talk) {
+    const bool is_query = last_->name.starts_with("SELECT") || last_->name.find(' ') == std::string::npos;
+    is_undone_ = false;
+    talk.succeed(last_, "some rows", is_query ? access_of_query(*last_, 1) : Access::write);
   }
 
   void take_error(std::string_view fields, Conversation& talk) {

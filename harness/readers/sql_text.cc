@@ -221,6 +221,22 @@ std::vector<RunEvent> read_sql(std::string_view text, SqlDialect dialect,
   return events;
 }
 
+bool selects_own_function(std::string_view query) {
+  constexpr std::string_view kHarmless =
+      " SELECT DISTINCT ON AS IN AND OR NOT WHEN THEN ELSE EXISTS ANY ALL ARRAY ROW OVER FILTER CAST COUNT "
+      "SUM MIN MAX AVG COALESCE NULLIF IFNULL IF GREATEST LEAST ABS ROUND FLOOR CEIL LOWER UPPER LENGTH TRIM "
+      "CONCAT SUBSTRING REPLACE EXTRACT NOW DATE_TRUNC TO_CHAR ENCODE MD5 RANK ROW_NUMBER NUMERIC VARCHAR "
+      "FORMAT_TYPE ";
+  const std::vector<SqlToken> tokens = take_statement(query, SqlDialect::postgres);
+  for (std::size_t at = 0; at + 1 < tokens.size() && tokens[at].upper != "FROM"; ++at) {
+    const std::string& word = tokens[at].upper;
+    const bool is_built_in = tokens[at].is_in(kHarmless) || word.ends_with("_AGG") ||
+                             word.starts_with("PG_") || word.find("JSON") != std::string::npos;
+    if (tokens[at].is_name() && tokens[at + 1].text == "(" && !is_built_in) return true;
+  }
+  return false;
+}
+
 bool mentions_secret(std::string_view text) {
   constexpr std::array kWords = {"passw",      "pwd",     "secret", "token",
                                  "credential", "api_key", "apikey", "crypt"};

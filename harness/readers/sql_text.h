@@ -18,6 +18,8 @@ enum class SqlDialect : std::uint8_t { postgres, mysql };
 std::vector<RunEvent> read_sql(std::string_view text, SqlDialect dialect,
                                std::span<const std::string> values = {});
 
+// Whether a query returns the result of a function that SQL does not define, and that may therefore write.
+bool selects_own_function(std::string_view query);
 // Whether the text has a word such as "password".
 bool mentions_secret(std::string_view text);
 

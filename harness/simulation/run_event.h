@@ -41,10 +41,12 @@ struct RunEvent {
   bool writes = false;          // The response says so, or leaves it open.
   bool commits = false;         // Its response makes the connection's writes final.
   bool is_in_transaction = false;
+  bool is_undone = false;  // by a rollback to a savepoint
   std::int64_t rows = 1;
   int effects = 0;  // the rows or records that have become final
   bool failed = false;
   bool is_poll = false;
+  bool is_sought = false;    // The instance has looked for this file before it changes it.
   bool has_arrived = false;  // A fault may have taken the step's response, but not the step.
   std::string fault{};       // "crash before this"
   std::string remark{};      // "without faults: 0 rows"
