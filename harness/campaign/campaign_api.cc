@@ -136,7 +136,8 @@ class CampaignCall {
     search::Script script{{{}, 0, settings_.seed}};
     check_faults(chosen, player_.options_of(script, false));
     const auto is_unknown = [this](const Fault& fault) {
-      return has_request_name(fault) && !shared_->named_faults.contains(fault.point);
+      const bool is_deploy = fault.point.ends_with(" " + faults::Moment::under_load("").what);
+      return (has_request_name(fault) || is_deploy) && !shared_->named_faults.contains(fault.point);
     };
     if (std::ranges::any_of(chosen, is_unknown)) {
       search::Played baseline_run = play_baseline_run();
@@ -194,7 +195,8 @@ class CampaignCall {
 
   void remember_names(const search::Catalogue& catalogue) {
     for (const search::Step& step : catalogue.steps) {
-      if (step.fault.target.is_service) shared_->named_faults.insert_or_assign(step.fault.stem, step.fault);
+      if (step.fault.target.is_service || step.fault.is_deploy())
+        shared_->named_faults.insert_or_assign(step.fault.stem, step.fault);
     }
   }
 
@@ -263,7 +265,8 @@ class CampaignCall {
 
   // This is for a run outside the search.
   void take_run(const search::Script& script, search::Played& played) {
-    search::Outcome outcome = runner_.assess(script, played);
+    search::Outcome outcome =
+        campaign_.gdb.empty() ? runner_.assess_patiently(script, played) : runner_.assess(script, played);
     outcome.seed = script.trial.seed;
     ++result_.runs;
     const bool fails = wt::harness::oracle::is_failure(outcome.verdict.kind);

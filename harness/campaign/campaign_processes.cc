@@ -23,9 +23,11 @@ std::shared_ptr<SharedProcesses> SharedProcesses::borrow(const Campaign& campaig
   if (campaign.processes->is_borrowed_.exchange(true)) {
     auto temporary = std::make_shared<SharedProcesses>();
     temporary->date = date;
+    temporary->set_isolated(campaign.isolated);
     return temporary;
   }
   if (std::exchange(campaign.processes->date, date) != date) campaign.processes->preparations.clear();
+  campaign.processes->set_isolated(campaign.isolated);
   return {campaign.processes.get(), [kept = campaign.processes](SharedProcesses*) {
             kept->debugged_.clear();
             kept->is_borrowed_ = false;
@@ -34,6 +36,17 @@ std::shared_ptr<SharedProcesses> SharedProcesses::borrow(const Campaign& campaig
 
 std::unique_ptr<RunProcesses::Cache>& SharedProcesses::snapshots() {
   return snapshots_[wt::harness::process_id()];
+}
+
+void SharedProcesses::set_isolated(bool is_isolated) {
+  if (sandbox.is_isolated == is_isolated) return;
+  preparations.clear();
+  sandbox = {};
+  if (!is_isolated) return;
+  if (!sandbox_folder_) sandbox_folder_.emplace("campaign");
+  if (!sandbox_folder_->exists())
+    throw Error(ErrorCode::invalid_argument, "Campaign::isolated needs a temporary folder. Set TMPDIR.");
+  sandbox = {sandbox_folder_->path(), std::filesystem::current_path().string(), {}, true};
 }
 
 void SharedProcesses::clear_snapshots() {

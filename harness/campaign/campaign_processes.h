@@ -11,6 +11,7 @@
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_processes.h"
 #include "harness/campaign/run_tally.h"
+#include "harness/system/scratch.h"
 #include "harness/system/this_process.h"
 
 namespace wavetank {
@@ -48,6 +49,9 @@ class SharedProcesses {
   std::map<std::string, std::shared_ptr<Preparation>> preparations;  // By all on which they depend.
 
  private:
+  void set_isolated(bool is_isolated);
+
+  std::optional<wt::harness::Scratch> sandbox_folder_;  // The snapshots use it, so it outlives them.
   std::atomic<bool> is_borrowed_ = false;
   const int owner_ = wt::harness::process_id();
   std::map<int, std::unique_ptr<RunProcesses::Cache>> snapshots_;

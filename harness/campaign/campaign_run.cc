@@ -98,11 +98,13 @@ wt::harness::process::RunSettings RunImpl::settings() const {
           settings_.front_end == search::FrontEnd::command ? FrontEnd::command_line : FrontEnd::library,
           shared_.sandbox,
           std::move(fault_times_ns),
-          has_faults() ? settings_.debugger : "",
+          script_.is_debugged ? settings_.debugger : "",
           script_.trial.has({faults::Kind::host_failure}),
           script_.trial.has_flowing_input ||
               std::ranges::any_of(script_.trial.faults,
-                                  [](const faults::Fault& one) { return one.outage_ns() > 0; })};
+                                  [](const faults::Fault& one) { return one.outage_ns() > 0; }),
+          script_.trial.deploy_delay_ns(),
+          !script_.held.empty()};
 }
 
 void RunImpl::use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline) {
@@ -133,8 +135,14 @@ void RunImpl::take_processes() {
   if (!has_history_) return;
   search::History& history = taps_->stop();
   history.work_end_ns = work_end_ns() - epoch_ns_;
+  history.release_ns = release_ns_;
   history.cluster_events.insert(history.cluster_events.begin(), fault_events_.begin(), fault_events_.end());
   processes.add_to(history);
+}
+
+void RunImpl::note_release() {
+  release_ns_ = elapsed_ns();
+  fault_events_.push_back({release_ns_, "the records that were held back arrive", false, "input"});
 }
 
 bool RunImpl::tests_recovery() const {
@@ -150,11 +158,12 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
     port_ = &port;
     call_program(program);
     if (port.processes() != nullptr) take_processes();
-    is_concluded = has_history_ && !port.failed() && tests_recovery();
+    is_concluded = has_history_ && !port.failed() && keeps_processes();
     if (is_concluded) {
       port.processes()->keep_leavers();
       conclude();
-      if (!port.failed()) port.processes()->test_recovery(baseline()->recovery, played_);
+      if (!port.failed() && tests_recovery()) port.processes()->test_recovery(baseline()->recovery, played_);
+      if (!port.failed() && script_.is_patient) played_.stacks = port.processes()->dump_stacks();
     }
     port_ = nullptr;
   }

@@ -84,8 +84,11 @@ class RunImpl final : private search::OutageHost {
   const search::History& history_so_far() const { return taps_->so_far(); }
   // What the processes do from now on is no part of the run's history.
   void take_processes();
-  // Whether the processes must outlive the program, to show that they still work.
-  bool tests_recovery() const;
+  // Whether the processes must outlive the program, to show that they still work or where they wait.
+  bool keeps_processes() const { return tests_recovery() || script_.is_patient; }
+  // The input that was held back arrives now.
+  void note_release();
+  bool has_released_input() const noexcept { return release_ns_ != wt::kNever_ns; }
   const std::optional<wt::harness::process::Pace>& pace() const noexcept { return pace_; }
   // The oracle of this baseline judges the run, which must not have started a process yet.
   void use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline);
@@ -126,11 +129,13 @@ class RunImpl final : private search::OutageHost {
   void call_program(const std::function<void(Run&)>& program);
   void note_foreign_exception();
   void conclude();
+  bool tests_recovery() const;
   void count_hits();
   void plan_end(wt::TimeNs end_ns) override;
   void close_abandoned_connections() override;
   std::uint64_t exits() const override;
   std::uint64_t commits() const override;
+  bool has_deploy() const override { return script_.trial.has_deploy(); }
   bool strikes(const faults::Fault& fault, std::uint64_t pass);
   bool has_steps() const;
   wt::TimeNs work_end_ns();
@@ -162,6 +167,7 @@ class RunImpl final : private search::OutageHost {
   std::uint64_t process_order_ = 0;
   std::vector<search::ClusterEvent> fault_events_;
   std::optional<wt::TimeNs> work_end_ns_;
+  wt::TimeNs release_ns_ = wt::kNever_ns;
   bool has_staged_input_ = false;
   bool has_taken_processes_ = false;
   bool has_history_ = false;

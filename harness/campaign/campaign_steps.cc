@@ -141,7 +141,8 @@ bool RunImpl::process_fault(faults::Kind kind, const faults::Moment& moment, fau
                                 .exchange = moment.exchange,
                                 .purpose = moment.is_covered ? faults::Purpose::none : faults::Purpose::work,
                                 .send = moment.send,
-                                .is_alias = is_alias});
+                                .is_alias = is_alias,
+                                .is_in_place = moment.is_in_place});
     search::Occurrence& first =
         played_.steps[process_passes_.at(named.front().stem).first].occurrences.back();
     if (is_alias && fault.moment.steps.empty()) first.other_names.push_back(fault.at(passes).name());

@@ -53,6 +53,8 @@ class RunProcesses {
   virtual void add_to(wt::harness::search::History& history) = 0;
   // The services whose Process has been destroyed stay for test_recovery().
   virtual void keep_leavers() = 0;
+  // Returns what the runtimes print about their threads. Their processes may die of that.
+  virtual std::string dump_stacks() = 0;
   virtual void test_recovery(const wt::harness::search::RecoveryTest& test,
                              wt::harness::search::Played& played) = 0;
 };

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "harness/faults/retries.h"
 #include "harness/journal/json_access.h"
 #include "harness/timeline/text.h"
 
@@ -180,7 +181,8 @@ std::string steps_after_rule(const Fault& fault) {
     return "Release the request. When it is written, call power_off and restart_broker for the leader.";
   const std::int64_t outage_s = fault.outage_ns() / kSecond_ns;
   if (row_of(fault.kind).has(repeats) && outage_s > 0)
-    return absl::StrCat("Remove the rule when the service gives up, or after ", outage_s, " s.");
+    return absl::StrCat("Remove the rule when the service gives up, or after ",
+                        Retries::kLongest_ns / kSecond_ns, " s.");
   if (fault.kind == Kind::broker_outage) return "Do not restart the broker.";
   if (fault.kind == Kind::host_failure) return "Let the session of the killed instance expire by itself.";
   if (fault.kind == Kind::cluster_outage) {

@@ -32,7 +32,7 @@ struct Target {
   std::string service{};     // Its name, in virtual time. A job's process does not get it.
 };
 
-enum class Effect : std::uint8_t { request, delivery, file, peer, job, slowness, registry };
+enum class Effect : std::uint8_t { request, delivery, file, peer, job, slowness, registry, load };
 enum class Side : std::uint8_t { before, after, during };
 
 // What a message to a peer is for. A login has no purpose of its own.
@@ -49,11 +49,15 @@ struct Moment {
   bool is_covered = false;   // The same fault at another moment has the same result.
   // The names of the step by what it does, such as "INSERT orders". The first one replaces `what` in reports.
   std::vector<std::string> steps{};
-  std::string synonym{};   // of `what`
-  std::uint64_t send = 0;  // See RunEvent.
+  std::string synonym{};     // of `what`
+  std::uint64_t send = 0;    // See RunEvent.
+  bool is_in_place = false;  // A write to a file names its position, as databases do.
 
   static Moment while_slow(const std::string& service) {
     return {service, Side::during, Effect::slowness, "while a thread is slow"};
+  }
+  static Moment under_load(const std::string& service) {
+    return {service, Side::during, Effect::load, "meanwhile"};
   }
   std::string text() const;  // "before write to ledger"
 };
@@ -80,10 +84,11 @@ struct Fault {
 
   Subject subject() const { return row_of(kind).subject; }
   bool has_rule() const { return !action.empty(); }
+  bool is_deploy() const { return moment.effect == Effect::load; }
   const std::string& service() const {
     return subject() == Subject::process ? moment.service : target.service;
   }
-  // How long the failure lasts at most, or 0 if it strikes only once.
+  // How long the failure lasts unless retries prolong it, or 0 if it strikes only once.
   DurationNs outage_ns() const;
   // "kill before Produce invoices by billing #1"
   std::string name() const;

@@ -42,6 +42,8 @@ enum class Kind : std::uint8_t {
   peer_unavailable,
   peer_late,
   peer_outage,
+  peer_slow,
+  full_disk,
   repeated_record,
   unreadable_record,
   added_partition,
@@ -84,6 +86,8 @@ enum Trait : std::uint32_t {
   repeats = 1U << 14,          // The rule strikes every request from the chosen one on, until it is removed.
   gives_retriable_error = 1U << 15,
   loses_request = 1U << 16,
+  carries_deploy =
+      1U << 17,  // Work stays in flight while it lasts, so an instance stops, joins or is killed then.
 };
 
 struct KindRow {
@@ -95,7 +99,7 @@ struct KindRow {
   std::string_view action{};  // A fault that begins with "hold" takes further steps.
   std::int64_t delay_ms = 0;
   std::string_view why_absent = "the service takes no such step";
-  std::int64_t outage_ms = 0;  // The failure lasts at most so long.
+  std::int64_t outage_ms = 0;  // The failure lasts so long, unless the service gives up or keeps retrying.
 
   constexpr bool has(Trait trait) const { return (traits & trait) != 0; }
 };
@@ -124,7 +128,8 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::slow, "slow", Subject::request, Situations::first_and_middle,
      delays_response | lasts | after_handling | rarely_finds | waits, "delay", 2'500},
     {Kind::late, "late response to", Subject::request, Situations::first_and_middle,
-     delays_response | lasts | after_handling | rarely_finds | waits, "delay", kPastAutomaticCommit_ms},
+     delays_response | lasts | after_handling | rarely_finds | waits | carries_deploy, "delay",
+     kPastAutomaticCommit_ms},
     // Clients give up a request, and coordinators a transaction, after 60 s by default.
     {Kind::timeout, "time out", Subject::request, Situations::first_and_middle,
      loses_response | delays_response | lasts | after_handling | rarely_finds | waits, "delay", 70'000},
@@ -158,18 +163,24 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::peer_crash, "peer crash", Subject::process, Situations::first_and_middle, fails_peer | lasts, "",
      0, "no peer that the service calls runs inside"},
     {Kind::peer_unavailable, "503 response", Subject::process, Situations::all, fails_peer, "", 0,
-     "no HTTP peer that it calls runs inside"},
+     "no HTTP peer that it calls runs inside without TLS"},
     // HTTP clients that have a timeout mostly wait for 60 s or less.
     {Kind::peer_late, "late response", Subject::process, Situations::first_and_middle, fails_peer | lasts, "",
-     70'000, "no HTTP peer that it calls runs inside"},
+     70'000, "no HTTP peer that it calls runs inside without TLS"},
     {Kind::peer_outage, "outage", Subject::process, Situations::first_and_middle,
-     fails_peer | lasts | of_outage_stage, "", 0, "no peer that the service calls runs inside", kOutage_ms},
+     fails_peer | lasts | of_outage_stage | carries_deploy, "", 0,
+     "no peer that the service calls runs inside", kOutage_ms},
+    {Kind::peer_slow, "slow response", Subject::process, Situations::first_and_middle,
+     fails_peer | lasts | of_outage_stage | carries_deploy, "", kPastAutomaticCommit_ms},
+    {Kind::full_disk, "full disk", Subject::process, Situations::first_and_middle,
+     fails_peer | of_outage_stage},
     {Kind::repeated_record, "repeated record in", Subject::input, Situations::all},
     {Kind::unreadable_record, "unreadable record in", Subject::input, Situations::first_and_middle},
     // A consumer learns of a new partition within metadata.max.age.ms, which is five minutes by default.
     {Kind::added_partition, "added partition in", Subject::input, Situations::all, 0, "", 330'000},
     {Kind::error_outage, "outage: retriable error to", Subject::request, Situations::first_and_middle,
-     gives_retriable_error | lasts | repeats | of_outage_stage, "answer", kQueueing_ms, "", kOutage_ms},
+     gives_retriable_error | lasts | repeats | of_outage_stage | carries_deploy, "answer", kQueueing_ms, "",
+     kOutage_ms},
     {Kind::link_outage, "outage: disconnect before", Subject::request, Situations::first_and_middle,
      loses_request | loses_response | lasts | repeats | of_outage_stage, "close", kQueueing_ms, "",
      kOutage_ms},
@@ -227,6 +238,7 @@ inline constexpr KindSet kSignals = kinds_with(signals);
 inline constexpr KindSet kAtDeliveries = kinds_with(at_delivery);
 inline constexpr KindSet kBrokerFailures = kinds_with(fails_broker);
 inline constexpr KindSet kOutageStage = kinds_with(of_outage_stage);
+inline constexpr KindSet kHandovers = {Kind::sigterm, Kind::second_instance};
 
 // What a request means to a program.
 enum class Role : std::uint8_t { write, commit, transaction_end, heartbeat, other, lookup };

@@ -10,6 +10,7 @@
 #include "harness/campaign/run_port.h"
 #include "harness/launch/command_name.h"
 #include "harness/launch/command_run.h"
+#include "harness/oracle/serial_ids.h"
 #include "harness/process/shared_lines.h"
 #include "harness/process_api/supervised_processes.h"
 #include "harness/search/virtual_runner.h"
@@ -22,6 +23,10 @@ namespace ws = wavetank::sim;
 
 constexpr std::chrono::milliseconds kSlowPause(3000);
 
+std::string absent_control_url() {
+  return "http://127.0.0.1:" + std::to_string(process::kAbsentControlPort);
+}
+
 ws::RunImpl& current_run() {
   return static_cast<wavetank::detail::RunPort*>(wavetank::detail::current_port())->run_impl();
 }
@@ -33,7 +38,7 @@ ServicePlayer::ServicePlayer(ServiceSetup setup, std::string folder, const searc
     : setup_(std::move(setup)),
       folder_(std::move(folder)),
       settings_(settings),
-      sandbox_{folder_, std::filesystem::current_path(), setup_.outside_paths} {
+      sandbox_{folder_, std::filesystem::current_path(), setup_.outside_paths, setup_.is_isolated} {
   for (char** variable = environ; *variable != nullptr; ++variable) {
     const std::pair<std::string, std::string> entry = absl::StrSplit(*variable, absl::MaxSplits('=', 1));
     setup_.options.environment.insert(entry);
@@ -83,8 +88,8 @@ search::Played ServicePlayer::play(const search::Script& script) {
   }
   // The first run is played again if its input must come later, because the services have then done no work.
   const bool is_first = ++plays_ == 1 || (plays_ == 2 && !script.late_topics.empty());
-  const bool may_check_outside =
-      !setup_.check.empty() && !setup_.postgres && setup_.peers.empty() && setup_.test.empty();
+  const bool may_check_outside = !setup_.is_isolated && !setup_.check.empty() && !setup_.postgres &&
+                                 setup_.peers.empty() && setup_.test.empty();
   search::Played played =
       is_first && may_check_outside ? play_and_place_check(script) : player_->play(script);
   if (played.remarks.has_missed_checkpoint && played.remarks.cut == process::Cut::none) {
@@ -92,6 +97,7 @@ search::Played ServicePlayer::play(const search::Script& script) {
     whole.fault_times_ns.clear();
     played = player_->play(whole);
   }
+  test_needs_machine_ = test_needs_machine_ || played.remarks.test_needs_machine;
   for (const std::string& warning : played.remarks.warnings)
     process::SharedLines(sandbox_.warnings()).add(warning);
   return played;
@@ -107,6 +113,8 @@ search::Played ServicePlayer::play_and_place_check(search::Script script) {
   check_place_ = CheckPlace::inside;
   if (reason_for_outside_.empty()) return played;
   move_check_outside();
+  // What the check has changed inside, it really changes from now on.
+  std::filesystem::remove(sandbox_.dropped_paths());
   script.run = 0;  // An outside server has state under the first number by now.
   return player_->play(script);
 }
@@ -125,12 +133,13 @@ void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std
     reason_for_outside_ = "the services use --outside-port";
     return move_check_outside();
   }
-  const std::size_t refusals = supervisor.network().unknown_ports().size();
   if (!has_private_files) reason_for_outside_ = "the simulation cannot run it";  // That throws.
   const search::CheckOutput output = check_inside(run, peers, number);
-  const bool was_refused = supervisor.network().unknown_ports().size() > refusals;
+  const auto& check =
+      *std::ranges::find(supervisor.instances(), "the check", &process::Instance::service_name);
+  const bool was_refused = !check.refused_ports.empty();
   const bool has_suffered = output.exit_code != 0 || !output.errors.empty() || output.text.empty();
-  const bool changes_files = !supervisor.instances().back().file_writers.empty();
+  const bool changes_files = !check.file_writers.empty();
   const bool leaves = was_refused && (!has_private_files || (has_suffered && !changes_files));
   reason_for_outside_ = leaves ? "it calls a server that the simulation lacks" : "";
   run.set_check(output);
@@ -155,13 +164,15 @@ std::vector<std::string> ServicePlayer::new_warnings() {
   std::set<std::string> all = process::SharedLines(sandbox_.warnings()).all();
   if (check_place_ == CheckPlace::outside)
     all.insert("The check runs outside the simulation, because " + reason_for_outside_ +
-               ". It is not isolated there, and of a run's files it sees only those in WAVETANK_RUN_DIR.");
+               ". It is not isolated there, and of a run's files it sees only those in WAVETANK_RUN_DIR. "
+               "--isolated keeps it inside.");
   std::vector<std::string> warnings = news_of(all);
   std::vector<std::string> paths = news_of(process::SharedLines(sandbox_.dropped_paths()).all());
   // The folder of a log is really made.
   std::erase_if(paths, [this](const std::string& path) {
     std::error_code ignored;
-    return std::filesystem::is_symlink(sandbox_.logs() + path, ignored);
+    return std::filesystem::is_symlink(sandbox_.logs() + path, ignored) &&
+           std::filesystem::exists(path, ignored);
   });
   if (paths.empty()) return warnings;
   const bool has_more = paths.size() > kMostNamed;
@@ -214,8 +225,11 @@ std::list<ws::Process> ServicePlayer::start_services(ws::Run& run, std::size_t n
 
 void ServicePlayer::load_stage(ws::Run& run, const std::string& stage) const {
   const std::string path = own_folder() + "/stage.jsonl";
-  search::write_file(path, stage);
-  run.cluster().load(path);
+  for (const std::string& part :
+       current_run().script().has_single_entries ? split_at_records(stage) : std::vector{stage}) {
+    search::write_file(path, part);
+    run.cluster().load(path);
+  }
 }
 
 void ServicePlayer::await_readiness(ws::Run& run, const ws::ProcessOptions& options) const {
@@ -282,6 +296,7 @@ void ServicePlayer::feed(ws::Run& run, const std::vector<Stage>& stages, std::si
         run, [] { return false; }, start + pause);
     load_stage(run, stages[stage].dump);
   }
+  if (setup_.test_may_leave) options.environment["WAVETANK_CONTROL"] = absent_control_url();
   if (!setup_.test.empty()) ws::Process::run_test(run, shell_command(setup_.test), options);
 }
 
@@ -306,16 +321,26 @@ void ServicePlayer::add_partitions(ws::Run& run, const std::string& stage) const
       std::chrono::nanoseconds(process::RunLength::kSlowestRefresh_ns));
 }
 
+void ServicePlayer::release_input(ws::Run& run, const std::string& stage) const {
+  ws::RunImpl& impl = current_run();
+  if (impl.elapsed_ns() < impl.script().release_ns)
+    impl.sleep_until(impl.epoch_ns() + impl.script().release_ns);
+  impl.note_release();
+  load_stage(run, stage);
+  ws::supervisor_of(impl)->note_activity();
+  ws::Process::settle(run);
+}
+
 void ServicePlayer::serve(ws::Run& run) {
   ws::RunImpl& impl = current_run();
   const search::Script& script = impl.script();
   const std::vector<search::InputChange> changes = input_changes(*script.baseline, script.trial);
   const bool is_staged =
-      has_input_file() &&
-      (!changes.empty() || script.schedule != search::Script::Schedule::usual || !script.without.empty() ||
-       !script.late_topics.empty() || script.trial.has_flowing_input);
+      has_input_file() && (!changes.empty() || script.schedule != search::Script::Schedule::usual ||
+                           !script.without.empty() || !script.held.empty() || script.has_single_entries ||
+                           !script.late_topics.empty() || script.trial.has_flowing_input);
   const wavetank::TimePoint date = run.cluster().now() - std::chrono::nanoseconds(impl.elapsed_ns());
-  const auto [stages, new_partitions] =
+  const auto [stages, new_partitions, held] =
       is_staged ? staged_input(dumped_input(script, date), script, changes) : StagedInput();
   if (is_staged) {
     impl.note_staged_input();
@@ -329,6 +354,7 @@ void ServicePlayer::serve(ws::Run& run) {
   }
   ws::PeerGroup peers(impl, peers_, names_.front());
   peers.start();
+  if (script.shifts_sequences) peers.check(process::Postgres::sequence_shift(oracle::SerialIds::kShifted));
   const std::size_t number = number_of(script.run);
   const std::list<ws::Process> processes = start_services(run, number);
   std::exception_ptr ending;
@@ -336,13 +362,16 @@ void ServicePlayer::serve(ws::Run& run) {
     feed(run, stages, number);
     if (!new_partitions.empty()) add_partitions(run, new_partitions);
     ws::Process::settle(run);
+    if (!held.empty()) release_input(run, held);
   } catch (...) {
     ending = std::current_exception();  // The run is judged as far as it got.
   }
   if (!setup_.check.empty() && !settings_.is_interrupted()) {
     if (check_place_ == CheckPlace::open && !impl.failed()) try_check_inside(impl, peers, number);
-    if (check_place_ == CheckPlace::outside)
+    if (check_place_ == CheckPlace::outside) {
+      ws::supervisor_of(impl)->deliver_logs();
       impl.set_check(check(impl.cluster(), number, processes.front().folder()));
+    }
     if (check_place_ == CheckPlace::inside && !impl.failed())
       impl.set_check(check_inside(impl, peers, number));
   }
@@ -358,8 +387,7 @@ search::CheckOutput ServicePlayer::check_inside(ws::RunImpl& run, ws::PeerGroup&
   } catch (const wavetank::Error& error) {
     return {1, "", std::string("The run's records cannot be dumped. ") + error.what()};
   }
-  // The control API exists only outside, and a refused call shows that the check needs it.
-  return peers.check(shell_command(setup_.check), {{"WAVETANK_CONTROL", "http://127.0.0.1:1"},
+  return peers.check(shell_command(setup_.check), {{"WAVETANK_CONTROL", absent_control_url()},
                                                    {"WAVETANK_RUN", std::to_string(number)},
                                                    {"WAVETANK_RECORDS", WT_RUN_FOLDER + records}});
 }

@@ -25,6 +25,8 @@ struct ServiceSetup {
   std::vector<std::string> preparations{};
   std::vector<std::string> outside_paths{};
   process::ChosenPorts ports{};
+  bool is_isolated = false;
+  bool test_may_leave = false;  // It is the command after --, which may be one for a cluster in real time.
 };
 
 class ServicePlayer final : public search::Player {
@@ -36,6 +38,9 @@ class ServicePlayer final : public search::Player {
   bool has_input_file() const override { return !setup_.input.empty(); }
   std::optional<search::CheckOutput> check_without_work(std::size_t run) override;
   bool shares_outside() const override;
+  bool has_postgres() const override { return setup_.postgres; }
+  // Whether the test has asked for what exists only outside the simulation.
+  bool test_needs_machine() const { return test_needs_machine_; }
   void release() override { player_->release(); }
   // Returns what the runs of all jobs have warned of since the last call, and the changes that were dropped.
   std::vector<std::string> new_warnings();
@@ -48,6 +53,7 @@ class ServicePlayer final : public search::Player {
   void try_check_inside(wavetank::sim::RunImpl& run, wavetank::sim::PeerGroup& peers, std::size_t number);
   void serve(wavetank::sim::Run& run);
   const std::string& dumped_input(const search::Script& script, wavetank::TimePoint date);
+  void release_input(wavetank::sim::Run& run, const std::string& stage) const;
   void add_partitions(wavetank::sim::Run& run, const std::string& stage) const;
   std::list<wavetank::sim::Process> start_services(wavetank::sim::Run& run, std::size_t number) const;
   void feed(wavetank::sim::Run& run, const std::vector<Stage>& stages, std::size_t number) const;
@@ -72,6 +78,7 @@ class ServicePlayer final : public search::Player {
   std::set<std::string> told_;  // new_warnings() has returned these warnings and paths.
   std::pair<wavetank::TimePoint, std::string> dumped_;  // the input of the runs with this date
   std::size_t plays_ = 0;
+  bool test_needs_machine_ = false;
   CheckPlace check_place_ = CheckPlace::inside;
   std::string reason_for_outside_;
   std::shared_ptr<wavetank::sim::SharedProcesses> shared_;

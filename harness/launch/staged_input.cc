@@ -1,5 +1,6 @@
 #include "harness/launch/staged_input.h"
 
+#include <absl/strings/str_split.h>
 #include <algorithm>
 #include <array>
 #include <map>
@@ -15,6 +16,7 @@ using Schedule = search::Script::Schedule;
 // The records of the partitions that arrive in stages, in the order of those.
 using Streams = std::map<std::size_t, std::vector<const DumpLine*>>;
 
+constexpr const char* kEndLine = "{\"type\":\"end\"}\n";
 constexpr std::size_t kMostStages = 12;
 constexpr std::size_t kLateStages = 4;
 constexpr std::size_t kMostFlowingStages = 24;
@@ -81,28 +83,48 @@ StagedInput staged_input(const std::string& dump, const search::Script& script,
                                                       : flowing_partitions(*script.baseline);
   ChangedInput input = changed_input(dump, script, changes);
   std::string header;
+  std::string held;
+
   std::vector<Stage> stages(1);
   Streams streams;
   for (DumpLine& line : input.lines) {
     if (script.late_topics.contains(line.at.topic))
       partitions.try_emplace({line.at.topic, line.at.partition}, ReadPartition{partitions.size(), 0});
     const auto read = partitions.find({line.at.topic, line.at.partition});
+    const auto first_held = script.held.find({line.at.topic, line.at.partition});
+    const bool is_cut = first_held != script.held.end();
     if (line.type == "wavetank_dump") {
       header = line.text();
+    } else if (line.is_record() && is_cut && line.at.offset >= first_held->second) {
+      held += line.text();
     } else if (line.is_record() && read != partitions.end() && line.at.offset >= read->second.first_offset) {
       streams[script.schedule == Schedule::reversed ? SIZE_MAX - read->second.order : read->second.order]
           .push_back(&line);
     } else if (line.type != "end") {
-      if (line.type == "partition" && read != partitions.end()) line.fields.erase("end_offset");
+      if (line.type == "partition" && (read != partitions.end() || is_cut || script.has_single_entries))
+        line.fields.erase("end_offset");
       stages[0].dump += line.text();
     }
   }
   flows ? add_flowing(streams, stages) : add_scheduled(streams, script, stages);
   stages.back().dump += input.copies;
   if (!input.later_copies.empty()) stages.push_back({input.later_copies});
-  const auto framed = [&header](const std::string& lines) { return header + lines + "{\"type\":\"end\"}\n"; };
+  const auto framed = [&header](const std::string& lines) { return header + lines + kEndLine; };
   for (Stage& stage : stages) stage.dump = framed(stage.dump);
-  return {std::move(stages), input.new_partitions.empty() ? "" : framed(input.new_partitions)};
+  return {std::move(stages), input.new_partitions.empty() ? "" : framed(input.new_partitions),
+          held.empty() ? "" : framed(held)};
+}
+
+std::vector<std::string> split_at_records(const std::string& dump) {
+  const std::string header = dump.substr(0, dump.find('\n') + 1);
+  std::vector<std::string> parts(1);
+  for (const std::string& line : std::vector<std::string>(absl::StrSplit(dump, '\n', absl::SkipEmpty()))) {
+    parts.back() += line + "\n";
+    if (search::text_at(search::parse_or_null(line), "type") != "record") continue;
+    parts.back() += kEndLine;
+    parts.push_back(header);
+  }
+  return parts;
 }
 
 }  // namespace wt::harness::launch

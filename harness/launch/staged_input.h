@@ -17,11 +17,15 @@ struct Stage {
 struct StagedInput {
   std::vector<Stage> stages;   // The first is loaded before the services start.
   std::string new_partitions;  // This dump comes once they are at work, unless it is empty.
+  std::string held;            // The same, once the faults are over and the services are idle.
 };
 
 // Takes the dump of a cluster that has loaded the input. The result has the script's schedule and the
 // changes, and lacks the records that the script leaves out.
 StagedInput staged_input(const std::string& dump, const search::Script& script,
                          const std::vector<search::InputChange>& changes);
+
+// Returns a dump for each record, because those of one load share a batch.
+std::vector<std::string> split_at_records(const std::string& dump);
 
 }  // namespace wt::harness::launch

@@ -87,7 +87,8 @@ const ExpectedOutput& Account::expected(const std::string& topic) {
 
 void Account::note(Verdict verdict) {
   const auto is_alike = [&verdict](const Verdict& one) {
-    return one.kind == verdict.kind && one.topic == verdict.topic;
+    return one.kind == verdict.kind && one.topic == verdict.topic &&
+           (one.symptom == Symptom::handover_copy) == (verdict.symptom == Symptom::handover_copy);
   };
   if (std::ranges::none_of(notes, is_alike)) notes.push_back(std::move(verdict));
 }

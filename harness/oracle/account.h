@@ -49,9 +49,11 @@ struct Account {
   std::vector<Verdict> notes;
   std::set<Excuse> excuses;          // Each of these has covered something.
   std::vector<Verdict> unexplained;  // The differences that the evidence neither excuses nor proves.
+  bool has_handover_copies = false;  // A clean handover has repeated work.
   std::vector<Replay> replays;
   std::map<const Row*, std::size_t> endless_copies;  // Their number, by the original.
   std::vector<WrittenRecord> diverted_inputs;        // A run without these may explain a difference.
+  Records letters;  // of inputs whose handling has failed elsewhere than at a write
 
   // A topic that the runs without faults did not write must stay empty.
   const ExpectedOutput& expected(const std::string& topic);

@@ -410,7 +410,7 @@ StatusOr<std::vector<std::string>> unmatched_promises(std::span<const Baseline> 
       if (has_topic && std::ranges::none_of(paths, is_named) && name != "key")
         unmatched = "no part " + printable(name);
     }
-    if (has_topic && promise.exactly_once && !has_output) unmatched = "no output";
+    if (has_topic && (promise.exactly_once || promise.clean_handover) && !has_output) unmatched = "no output";
     if (promise.exactly_once && baselines.front().promises.allows(VerdictKind::duplicate, promise.topic))
       warnings.push_back(printable(promise.text()) + " has no effect, because duplicates are allowed there.");
     if (!unmatched.empty() && promise.option.empty())

@@ -41,6 +41,13 @@ const char* words_for(Excuse excuse) {
   }
 }
 
+constexpr const char* kAfterHandover = "after a clean stop or beside a second instance";
+
+bool is_handover_copy(const Account& account, std::optional<Excuse> excuse) {
+  return (excuse == Excuse::redelivery || excuse == Excuse::restart) && account.faults.hands_over &&
+         !account.faults.breaks && account.history.has_only_clean_changes();
+}
+
 // The evidence for one copy.
 class CopyEvidence {
  public:
@@ -230,11 +237,17 @@ void excuse_copies(Account& account) {
   }
   std::erase_if(account.differences, [&](const Difference& one) {
     const std::optional<Excuse> excuse = excuse_of(one);
-    if (!excuse || account.expected(one.topic).masks().promise().exactly_once) return false;
+    const Promise& promise = account.expected(one.topic).masks().promise();
+    const bool is_of_handover = is_handover_copy(account, excuse);
+    account.has_handover_copies = account.has_handover_copies || is_of_handover;
+    if (!excuse || promise.exactly_once || (is_of_handover && promise.clean_handover)) return false;
     account.excuses.insert(*excuse);
-    account.note({VerdictKind::redelivered, one.topic,
-                  one.topic + " has " + quote(*one.row->record) + " more often than without faults, " +
-                      words_for(*excuse) + "."});
+    account.note({.kind = VerdictKind::redelivered,
+                  .topic = one.topic,
+                  .sentence = one.topic + " has " + quote(*one.row->record) +
+                              " more often than without faults, " +
+                              (is_of_handover ? kAfterHandover : words_for(*excuse)) + ".",
+                  .symptom = is_of_handover ? Symptom::handover_copy : Symptom::none});
     return true;
   });
   account.leave_unexplained(
@@ -263,6 +276,10 @@ void explain_copy(const Account& account, const Difference& copy, Verdict& verdi
   } else if (copy.row->record->transactional) {
     verdict.symptom = Symptom::transactional_copy;
     verdict.add_clause("although it is written in transactions");
+  } else if (account.baseline.promises.about(copy.topic).clean_handover &&
+             is_handover_copy(account, evidence.second_handling())) {
+    verdict.symptom = Symptom::handover_copy;
+    verdict.add_clause(kAfterHandover);
   } else if (const std::optional<Excuse> again = evidence.second_handling()) {
     verdict.symptom = Symptom::redelivered_copy;
     verdict.add_clause(words_for(*again));

@@ -194,6 +194,12 @@ Judgement decide(const Baseline* baseline, const Observation& run, const FaultFa
   Judgement result;
   if (baseline != nullptr && run.has_history && faults.count > 0)
     result = judge_effects(*baseline, run, faults, controls);
+  if (const VerdictKind kind = result.verdict.kind;
+      is_survival(kind) || kind == VerdictKind::stuck || kind == VerdictKind::test_fails) {
+    result.verdict.known_defect = known_failed_start(run.history, faults);
+    if (!result.verdict.known_defect.empty() && !is_survival(kind))
+      result.verdict.kind = VerdictKind::not_judged;
+  }
   if (run.abort) return judge_abort(baseline, run, faults, std::move(result));
   if (!is_survival(result.verdict.kind)) return result;
   if (!faults.unobserved_target.empty()) {

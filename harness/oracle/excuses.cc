@@ -29,6 +29,16 @@ std::set<std::string> words_in_value(const WrittenRecord& record) {
   return words;
 }
 
+bool is_failure_result(Account& account, const WrittenRecord& record) {
+  const std::vector<std::string>& failures = account.expected(record.at.topic).masks().promise().failures;
+  Cuts cuts;
+  for (const std::string& failure : failures) add_cut_for(failure.substr(0, failure.find('=')), cuts);
+  return !failures.empty() &&
+         std::ranges::any_of(cut_parts(leaves_of(record), cuts), [&failures](const Part& part) {
+           return std::ranges::count(failures, part.path + "=" + part.text) > 0;
+         });
+}
+
 // Whether the letter has the whole value of the original, perhaps in an envelope.
 bool carries(const WrittenRecord& letter, const WrittenRecord& original) {
   constexpr std::size_t kUnmistakable_bytes = 8;
@@ -116,6 +126,7 @@ bool take_dead_letter(Account& account, const WrittenRecord& hit, const Rows& ro
                                 [&letter](const WrittenRecord* one) { return carries(letter, *one); });
   };
   const auto letter = std::ranges::find_if(differences, [&](const Difference& one) {
+    if (one.kind == Difference::Kind::extra && is_failure_result(account, *one.row->record)) return true;
     if (one.kind != Difference::Kind::extra || one.topic == hit.at.topic) return false;
     if (account.expected(one.topic).masks().promise().dead_letters) return true;
     return (!account.baseline.outputs.contains(one.topic) || names_dead_letters(one.topic)) &&
@@ -147,7 +158,8 @@ bool take_dead_letter(Account& account, const WrittenRecord& hit, const Rows& ro
 // its input, and a wrong choice excuses nothing.
 const WrittenRecord* input_of_letter(Account& account, const WrittenRecord& letter) {
   const std::string& topic = letter.at.topic;
-  const bool is_promised = account.expected(topic).masks().promise().dead_letters;
+  const bool is_promised =
+      account.expected(topic).masks().promise().dead_letters || is_failure_result(account, letter);
   if (!letter.write() || account.history.time_of_write(letter) < account.strike.first_ns ||
       (!is_promised && account.baseline.outputs.contains(topic) && !names_dead_letters(topic)))
     return nullptr;
@@ -167,7 +179,8 @@ bool has_output_after(const Account& account, TimeNs time_ns) {
   return std::ranges::any_of(account.baseline.outputs, [&](const auto& output) {
     return !account.baseline.is_written_idly(output.first) &&
            std::ranges::any_of(account.writes.of_service(output.first), [&](const WrittenRecord* record) {
-             return account.history.time_of_write(*record) > time_ns;
+             return account.history.time_of_write(*record) > time_ns &&
+                    std::ranges::count(account.letters, record) == 0;
            });
   });
 }
@@ -199,6 +212,7 @@ std::size_t take_letters_of_inputs(Account& account) {
     account.note({VerdictKind::diverted, input->at.topic,
                   quote(*input) + " of " + input->at.topic + " went to " + one.topic + "."});
     letters.push_back(one);
+    account.letters.push_back(one.row->record);
     return true;
   });
   // One request may have been for a batch, but a service that never reconnects leaves the same letters.
@@ -398,6 +412,31 @@ void excuse_unreadable_input(Account& account) {
       },
       false, kSurplus);
   std::erase_if(account.differences, is_new);
+}
+
+// Each further connection of a pool may be stale, and fail one record long after the fault.
+std::optional<Verdict> find_lasting_diversion(const Account& account) {
+  const History& history = account.history;
+  const auto written_ns = [&history](const WrittenRecord* letter) { return history.time_of_write(*letter); };
+  if (account.letters.empty() || !history.events) return std::nullopt;
+  const WrittenRecord& last = *std::ranges::max(account.letters, {}, written_ns);
+  const TimeNs last_ns = written_ns(&last);
+  const auto is_later_work = [last_ns](const RunEvent& one) {
+    return one.is_of_service && one.effects > 0 && !one.is_poll && one.time_ns > last_ns;
+  };
+  const bool goes_on = account.baseline.compares_records()
+                           ? has_output_after(account, last_ns)
+                           : std::ranges::any_of(*history.events, is_later_work);
+  if (last_ns < history.release_ns || goes_on) return std::nullopt;
+  const bool has_pool = std::ranges::any_of(*history.events, [&account](const RunEvent& one) {
+    return one.connection > 1 && one.time_ns <= account.strike.last_ns;
+  });
+  const std::string what = "after the fault, new input still goes to " + last.at.topic + " as " + quote(last);
+  return Verdict{.kind = has_pool ? VerdictKind::unexplained : VerdictKind::stuck,
+                 .sentence = has_pool ? "Nothing shows that the service recovers: " + what +
+                                            ", perhaps because of a stale connection."
+                                      : "The service does not recover: " + what + ".",
+                 .symptom = Symptom::diverts_for_good};
 }
 
 }  // namespace wt::harness::oracle

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 namespace wt::harness::oracle {
 
@@ -42,5 +43,7 @@ void excuse_known_loss(Account& account);
 void excuse_retries(Account& account);
 void excuse_dead_letters(Account& account);
 void excuse_unreadable_input(Account& account);
+// Returns the verdict on a service that still diverts its input when the faults are over.
+std::optional<Verdict> find_lasting_diversion(const Account& account);
 
 }  // namespace wt::harness::oracle

@@ -69,10 +69,14 @@ class Stall {
   std::set<std::pair<std::string, std::int32_t>> own_;
 };
 
-bool is_of_librdkafka(const ClientRequest& request, const History& history) {
+std::string software_of(const ClientRequest& request, const History& history) {
   const auto software = history.software.find(request.connection);
-  return software != history.software.end() &&
-         (absl::StrContains(software->second, "rdkafka") || software->second.starts_with("confluent-kafka"));
+  return software == history.software.end() ? "" : software->second;
+}
+
+bool is_of_librdkafka(const ClientRequest& request, const History& history) {
+  const std::string software = software_of(request, history);
+  return absl::StrContains(software, "rdkafka") || software.starts_with("confluent-kafka");
 }
 
 // Whether the batch that followed the rejected one became the first of its producer in that partition.
@@ -92,22 +96,31 @@ bool was_overtaken(const WrittenRecord& hit, const History& history, DurationNs 
   return next.connection == rejected.connection && next.time_ns <= rejected.time_ns + delay_ns;
 }
 
-// A service that prints the error of its commit has got it back from the call. librdkafka's own log lines
-// begin with a percent sign.
-bool has_printed_commit_error(const History& history, int pid) {
-  const auto process = history.processes.find(pid);
-  if (!history.events || process == history.processes.end() || process->second.arguments.empty())
-    return false;
-  TimeNs last_commit_ns = 0;
-  for (const ClientRequest& request : history.requests) {
-    if (request.hit && request.api == "OffsetCommit" && request.pid == pid) last_commit_ns = request.time_ns;
-  }
-  return std::ranges::any_of(*history.events, [&](const RunEvent& event) {
-    return event.kind == RunEvent::Kind::output && event.service == process->second.arguments.front() &&
-           event.instance == pid % traffic::kPidsPerService && event.time_ns >= last_commit_ns &&
-           !event.text.starts_with("%") &&
-           (absl::StrContains(event.text, "NOT_COORDINATOR") ||
-            absl::StrContains(event.text, "Not coordinator"));
+// Whether a thread has waited ever since the request was made, and no call has come back from it. Only
+// virtual time shows the threads.
+bool is_inside_call(const ClientRequest& hit, const History& history) {
+  if (!history.events || !history.processes.contains(hit.pid)) return true;
+  const std::vector<traffic::ThreadWait>& waits = history.processes.at(hit.pid).waits;
+  const auto is_blocked = [&hit](const traffic::ThreadWait& one) {
+    return one.ended_ns == kNever_ns && one.began_ns <= hit.time_ns &&
+           hit.time_ns - one.began_ns < kSecond_ns;
+  };
+  const auto has_returned = [&hit](const traffic::ThreadWait& one) {
+    return one.ended_ns != kNever_ns && one.began_ns <= hit.time_ns && hit.time_ns < one.ended_ns;
+  };
+  return std::ranges::any_of(waits, is_blocked) && std::ranges::none_of(waits, has_returned);
+}
+
+// A consumer that was at work subscribes again by another path, on which no defect is known. A retry would
+// come between the error and the client's timeout.
+bool is_only_subscription(const ClientRequest& hit, const History& history, DurationNs delay_ns) {
+  return std::ranges::none_of(history.requests, [&](const ClientRequest& one) {
+    const DurationNs later_ns = one.time_ns - hit.time_ns;
+    const bool was_at_work = later_ns < 0 && (one.api == "ACK" || one.api == "FLOW");
+    const bool retries =
+        one.api == "SUBSCRIBE" && !one.hit && later_ns > delay_ns && later_ns < 2 * kSecond_ns;
+    return one.pid == hit.pid && one.topics == hit.topics && one.group == hit.group &&
+           (was_at_work || retries);
   });
 }
 
@@ -118,7 +131,7 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
     return "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
   if (hit.api == "OffsetCommit" &&
       (faults.gives_retriable_error || faults.loses_response || faults.fails_broker) &&
-      !stall.commits_later() && !has_printed_commit_error(history, hit.pid))
+      !stall.commits_later() && is_inside_call(hit, history))
     return "librdkafka's synchronous commit sometimes does not return after it has lost its coordinator";
   if (!hit.transactional_id.empty() && faults.fails_broker && stall.is_sending_offsets())
     return "librdkafka's send_offsets_to_transaction sometimes does not return after the group's coordinator "
@@ -163,6 +176,16 @@ KnownStall known_stall(const History& history, const FaultFacts& faults) {
       return {std::move(defect), request.pid};
   }
   return {};
+}
+
+std::string known_failed_start(const History& history, const FaultFacts& faults) {
+  const auto shows_it = [&](const ClientRequest& one) {
+    return one.hit && one.api == "SUBSCRIBE" && !one.handled &&
+           software_of(one, history).starts_with("Pulsar-CPP") &&
+           is_only_subscription(one, history, faults.error_delay_ns);
+  };
+  if (!faults.gives_retriable_error || std::ranges::none_of(history.requests, shows_it)) return "";
+  return "Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error";
 }
 
 }  // namespace wt::harness::oracle

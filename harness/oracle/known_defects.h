@@ -17,4 +17,7 @@ struct KnownStall {
 // which that process leaves undone.
 KnownStall known_stall(const traffic::History& history, const FaultFacts& faults);
 
+// Returns a defect through which a consumer cannot be created, or nothing. It explains undone work too.
+std::string known_failed_start(const traffic::History& history, const FaultFacts& faults);
+
 }  // namespace wt::harness::oracle

@@ -95,6 +95,8 @@ struct FaultFacts {
   DurationNs longest_delay_ns = 0;
   bool delays_response = false;  // of a broker, so that a timeout of the service itself may expire
   bool lasts = false;            // More requests fail than the one that it strikes.
+  bool hands_over = false;       // An instance gets SIGTERM, or a second one joins.
+  bool breaks = false;           // A fault is neither such a handover nor a short delay.
   bool has_unstruck = false;
   std::string unobserved_target{};  // All are aimed at this service, whose effects nothing shows.
   bool repeats_input = false;

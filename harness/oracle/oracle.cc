@@ -66,6 +66,7 @@ class Judge {
           "topics and --check have judged this run."};
     result.wants_run_without = std::move(account_.diverted_inputs);
     result.excuses = account_.excuses;
+    result.has_handover_copies = account_.has_handover_copies;
     const bool is_unexplained = result.verdict.kind == Kind::unexplained;
     if (!is_failure(result.verdict.kind) && !is_unexplained) return result;
     if (baseline_.check && account_.check_output != nullptr)
@@ -130,6 +131,7 @@ class Judge {
 
     judge_check();
     judge_skip();
+    if (std::optional<Verdict> diversion = find_lasting_diversion(account_)) add(*std::move(diversion));
     const std::optional<Verdict> excused_stall = judge_stall();
     judge_foreign_commit();
     const Stages stages(baseline_.first());
@@ -462,6 +464,8 @@ class Judge {
       return unjudged("The test ended before the service had written all its output. See --service.");
     if (const std::string reason = absent_effect(history_, faults_); !reason.empty()) return unjudged(reason);
     if (const Verdict* const note = note_of(Kind::diverted)) return *note;
+    const auto handover = std::ranges::find(account_.notes, Symptom::handover_copy, &Verdict::symptom);
+    if (handover != account_.notes.end()) return *handover;
     if (!account_.notes.empty()) return account_.notes.front();
     if (strike_.hits < faults_.at_requests) return {Kind::missed, "", "Not all of the faults were injected."};
     return {};

@@ -21,6 +21,7 @@ struct Judgement {
   // without faults and without these records, and judges again with it. The verdict holds if it cannot.
   std::vector<WrittenRecord> wants_run_without{};
   std::set<Excuse> excuses{};  // Each of these has covered something.
+  bool has_handover_copies = false;
 };
 
 // Compares a run with one baseline. The topics of both histories must have been generalized. A search calls

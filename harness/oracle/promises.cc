@@ -20,12 +20,14 @@ namespace {
 using registry::proto::Tokenizer;
 
 constexpr std::array kPartLists = {std::pair("varies", &Promise::varies), std::pair("id", &Promise::ids),
-                                   std::pair("latest", &Promise::latest)};
-constexpr std::array kPromiseFlags = {std::pair("dead_letters", &Promise::dead_letters),
-                                      std::pair("ignore", &Promise::ignore),
-                                      std::pair("exactly_once", &Promise::exactly_once)};
-constexpr std::array kPromiseWords = {"topic",        "varies", "id",           "latest", "items",
-                                      "dead_letters", "ignore", "exactly_once", "allow"};
+                                   std::pair("latest", &Promise::latest),
+                                   std::pair("failure", &Promise::failures)};
+constexpr std::array kPromiseFlags = {
+    std::pair("dead_letters", &Promise::dead_letters), std::pair("ignore", &Promise::ignore),
+    std::pair("exactly_once", &Promise::exactly_once), std::pair("clean_handover", &Promise::clean_handover)};
+constexpr std::array kPromiseWords = {"topic",         "varies", "id",           "latest", "items",
+                                      "dead_letters",  "ignore", "exactly_once", "allow",  "failure",
+                                      "clean_handover"};
 
 StatusOr<VerdictKind> allowable_verdict(const std::string& name, bool has_topic) {
   using Kind = VerdictKind;
@@ -135,7 +137,8 @@ class PromiseReader {
     NearestName nearest(word);
     for (const char* known : kPromiseWords) nearest.offer(known);
     return "'" + word + "' is not a word of a promise." + nearest.hint() +
-           " The words are topic, varies, id, latest, items, dead_letters, ignore, exactly_once and allow";
+           " The words are topic, varies, id, latest, items, dead_letters, failure, ignore, exactly_once, "
+           "clean_handover and allow";
   }
 
   // A verdict is a string, or a name as in an enumeration: "wrong-value" or WRONG_VALUE.
@@ -162,7 +165,9 @@ class PromiseReader {
     if (word == "topic") {
       promise.topic = text;
       if (text.empty()) fail_at(place, R"(the topic is empty; "*" stands for all topics)");
-    } else if (!is_part_name(text)) {
+    } else if (word == "failure" && text.find('=') == std::string::npos) {
+      fail_at(place, R"(a failure needs a part and its text, such as "value.status=failed")");
+    } else if (!is_part_name(word == "failure" ? text.substr(0, text.find('=')) : text)) {
       fail_at(place, R"(this names no part of a record; write it like "key", "partition", "headers.tenant", )"
                      R"("value.lines[].id", "value#2" or "value@3-7")");
     }

@@ -20,7 +20,9 @@ struct Promise {
   bool ignore = false;
   bool exactly_once = false;
   std::vector<VerdictKind> allow{};
-  std::string option{};  // "--allow" or "--exactly-once", if it stems from one of them
+  std::string option{};                 // "--allow" or "--exactly-once", if it stems from one of them
+  std::vector<std::string> failures{};  // "value.status=failed"
+  bool clean_handover = false;
 
   bool covers(const std::string& name) const;
   // Returns `promise { topic: "invoices" varies: "value.attempt" }`, which Promises::add_text reads.

@@ -3,6 +3,7 @@
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_join.h>
 
+#include <absl/strings/ascii.h>
 #include <algorithm>
 
 #include "harness/oracle/excuses.h"
@@ -123,6 +124,23 @@ std::vector<std::string> counters_with_gaps(const Account& account, const std::s
 // A candidate has one proposal for each part, so that a harmless part does not take a harmful one along.
 using Candidate = std::vector<Proposal>;
 
+// Returns "value.status=failed" if a new record has such a word in place of the usual one.
+std::string failure_in(const Account& account, const std::string& topic) {
+  constexpr std::array kWords = {"failed",   "failure",   "error",   "rejected",
+                                 "declined", "cancelled", "canceled"};
+  for (const Difference& one : account.differences) {
+    if (one.topic != topic || one.kind != Difference::Kind::changed) continue;
+    for (const Part& part : one.row->parts) {
+      const auto ends_text = [text = absl::AsciiStrToLower(part.text)](const char* word) {
+        return text.ends_with(word);
+      };
+      if (std::ranges::any_of(kWords, ends_text) && std::ranges::count(one.other->parts, part) == 0)
+        return part.path + "=" + part.text;
+    }
+  }
+  return "";
+}
+
 std::vector<Candidate> candidates_after_fault(const Account& account, const std::string& topic,
                                               bool has_loss) {
   const auto output = account.baseline.outputs.find(topic);
@@ -154,6 +172,10 @@ std::vector<Candidate> candidates_after_fault(const Account& account, const std:
   if (has_loss && kinds.contains(Difference::Kind::extra))
     add({"If " + topic + " is where the service parks a record that it cannot handle",
          {.topic = topic, .dead_letters = true}});
+  if (const std::string failure = failure_in(account, topic); !failure.empty())
+    add({"If " + printable(failure) +
+             " is the result that the service gives by design when it cannot handle a record",
+         {.topic = topic, .failures = {failure}}});
   Candidate varying;
   // If the check differs too, the new id has probably made a second row.
   for (const std::string& path :
@@ -275,8 +297,12 @@ std::vector<Proposal> propose_for_fault(const Account& account) {
       const Account after(promised, account.history, account.faults, account.check_output,
                           account.without_input);
       // Ignoring the place where records went must not make their loss look harmless.
+      // Only a run without the failed input can explain what is missing beside its result.
+      const bool awaits_control =
+          !candidate.front().promise.failures.empty() && !after.diverted_inputs.empty();
       const bool must_be_whole = candidate.front().promise.dead_letters || candidate.front().promise.ignore;
       if (std::ranges::any_of(after.differences, [&](const Difference& one) {
+            if (awaits_control && one.kind == Difference::Kind::missing) return false;
             return is_reported(promised, one) &&
                    (one.topic == topic || (must_be_whole && one.kind == Difference::Kind::missing));
           }))

@@ -68,16 +68,53 @@ std::optional<Replay> ignored_commit(const Delivery& delivery, const Start& star
   return replay;
 }
 
+// Whether the service looks for what it writes there. A step of an unknown protocol has no form.
+bool is_read_back(const History& usual, const std::string& service, const std::string& write) {
+  const std::vector<RunEvent>& events = *usual.events;
+  std::set<std::string> asked_peers;
+  for (const RunEvent& one : events) {
+    if (one.service != service) continue;
+    const bool precedes_input = !usual.deliveries.empty() && one.time_ns < usual.deliveries.front().time_ns;
+    if (one.kind == RunEvent::Kind::step && (!one.writes || one.form == 0 || precedes_input))
+      asked_peers.insert(one.peer);
+    if (one.name == write &&
+        (one.kind == RunEvent::Kind::file ? one.is_sought : asked_peers.contains(one.peer)))
+      return true;
+  }
+  return false;
+}
+
+// A group or a subscription whose name is new at each start forgets the commits of the earlier instances.
+void inherit_groups(const Delivery& delivery, const History& history, Start& start) {
+  const ClientRequest& fetch = history.requests[delivery.request];
+  const std::set<std::string> own = fetch.pulsar && !fetch.is_reader ? std::set{fetch.group} : start.groups;
+  std::set<std::string> earlier;
+  for (const ClientRequest& one : std::span(history.requests).first(delivery.request)) {
+    if (one.pid == fetch.pid) continue;
+    if (own.contains(one.group)) return;
+    if (one.commits() && service_of(history, one.pid) == service_of(history, fetch.pid))
+      earlier.insert(one.group);
+  }
+  if (own.empty() || earlier.empty() || !history.events) return;
+  start = {earlier, start.request.value_or(delivery.request), start.has_reset};
+}
+
 // Takes a second delivery of the first record of a partition.
 std::optional<Replay> replay_at(const Delivery& delivery, const History& history, const History& usual) {
-  const Start start = start_of(delivery, history);
+  Start start = start_of(delivery, history);
+  inherit_groups(delivery, history, start);
   std::optional<Replay> replay = start.request ? ignored_commit(delivery, start, history) : std::nullopt;
   if (!replay) return replay;
   const std::string service = service_of(history, history.requests[delivery.request].pid);
   const std::set<std::string> all = state_writes(usual, service);
-  // The first checkpoint may still have been ahead.
-  if (!std::ranges::includes(state_writes(history, service, history.requests[*start.request].time_ns), all))
-    return std::nullopt;
+  const std::set<std::string> written =
+      state_writes(history, service, history.requests[*start.request].time_ns);
+  for (const std::string& write : all) {
+    if (written.contains(write)) continue;
+    // The first checkpoint may still have been ahead.
+    if (is_read_back(usual, service, write)) return std::nullopt;
+    replay->is_proved = false;
+  }
   if (start.has_reset) return replay;
   if (!usual.events || reads_own_topic(usual, service)) return std::nullopt;
   replay->is_proved = all.empty();
@@ -96,7 +133,7 @@ std::set<std::string> state_writes(const History& history, const std::string& se
       continue;
     if (!event.fault.empty()) continue;
     // A step of an unknown protocol has no form.
-    if (event.kind == EventKind::file ||
+    if ((event.kind == EventKind::file && event.writes) ||
         (event.kind == EventKind::step && (event.writes || event.commits || event.form == 0)))
       names.insert(event.name);
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/oracle/anomalies.h"
+#include "harness/oracle/expected_output.h"
 #include "harness/oracle/inputs.h"
 #include "harness/timeline/text.h"
 
@@ -32,6 +33,98 @@ void find_unacknowledged(const History& idle, Baseline& baseline, std::vector<An
                                   counted(static_cast<std::int64_t>(input.open), "record") + " of " + topic +
                                   " uncommitted, which each restart repeats.");
     }
+  }
+}
+
+// A short word, such as a count, can equal one of an input by chance.
+constexpr std::size_t kShortestTelling_bytes = 3;
+
+std::set<std::string> long_words_in(const std::string& text) {
+  const std::vector<std::string_view> all = words_of(text);
+  std::set<std::string> words;
+  for (std::size_t index = 0; index < all.size(); index += 2) {
+    if (all[index].size() >= kShortestTelling_bytes) words.emplace(all[index]);
+  }
+  return words;
+}
+
+std::string key_and_value(const WrittenRecord& record) {
+  return record.key.value_or("") + " " + record.readable_value();
+}
+
+std::size_t count_quoted_inputs(const Writes& run, const WrittenRecord& output) {
+  const std::string text = output.readable_value();
+  std::size_t count = 0;
+  for (const auto& [topic, records] : run.by_test) {
+    for (const WrittenRecord* input : records) {
+      const std::string value = input->readable_value();
+      if (value.size() >= kShortestTelling_bytes && text.find(value) != std::string::npos) ++count;
+    }
+  }
+  return count;
+}
+
+// Different inputs may have equal outputs, but no more of them than there are inputs with their text.
+void find_promised_copies(const Baseline& baseline, std::vector<Anomaly>& found) {
+  if (std::ranges::none_of(baseline.promises.all, &Promise::exactly_once)) return;
+  const Writes& run = baseline.writes->runs.front();
+  std::vector<std::string> inputs;
+  for (const auto& [topic, records] : run.by_test) {
+    for (const WrittenRecord* record : records) inputs.push_back(key_and_value(*record));
+  }
+  for (const RunEvent& event :
+       run.history->events ? std::span(*run.history->events) : std::span<const RunEvent>()) {
+    if (event.kind == RunEvent::Kind::call) inputs.push_back(event.data);
+  }
+  std::map<std::string, std::size_t> inputs_with;
+  for (const std::string& input : inputs) {
+    for (const std::string& word : long_words_in(input)) ++inputs_with[word];
+  }
+  for (const auto& [topic, output] : baseline.outputs) {
+    if (!output->masks().promise().exactly_once || baseline.promises.allows(VerdictKind::duplicate, topic))
+      continue;
+    std::map<std::string, std::size_t> counts;
+    for (const Row& row : output->masks().rows(run.of_service(topic), run)) {
+      if (output->is_periodic(row) || ++counts[row.form] == 1) continue;
+      const std::size_t quoted = count_quoted_inputs(run, *row.record);
+      std::size_t sources = quoted > 0 ? quoted : inputs.size();
+      for (const std::string& word : long_words_in(key_and_value(*row.record))) {
+        if (inputs_with.contains(word)) sources = std::min(sources, inputs_with.at(word));
+      }
+      if (counts[row.form] <= sources) continue;
+      found.push_back(
+          {topic, "Without faults, " + topic + " has " + quote(*row.record) +
+                      " more often than its input explains, although it is promised exactly once."});
+      break;
+    }
+  }
+}
+
+// Only the order in which all runs agree is compared, so no fault would show this.
+void warn_of_shuffled_keys(Baseline& baseline) {
+  std::map<std::string, std::set<std::pair<std::string, std::int32_t>>> sources;
+  for (const auto& [topic, records] : baseline.writes->runs.front().by_test) {
+    for (const WrittenRecord* record : records) {
+      if (record->key) sources[*record->key].emplace(topic, record->at.partition);
+    }
+  }
+  for (const auto& [topic, output] : baseline.outputs) {
+    if (baseline.promises.allows(VerdictKind::reordered, topic) || !output->masks().promise().latest.empty())
+      continue;
+    std::map<std::string, std::set<std::vector<std::string>>> orders;
+    for (const Writes& run : baseline.writes->runs) {
+      std::map<std::string, std::vector<std::string>> forms;
+      for (const Row& row : output->masks().rows(run.of_service(topic), run)) {
+        const std::optional<std::string>& key = row.record->key;
+        if (key && sources[*key].size() == 1 && !output->is_periodic(row)) forms[*key].push_back(row.form);
+      }
+      for (auto& [key, order] : forms) orders[key].insert(std::move(order));
+    }
+    const auto shuffled = std::ranges::find_if(orders, [](const auto& one) { return one.second.size() > 1; });
+    if (shuffled != orders.end())
+      baseline.warnings.push_back("Without faults, the records with the key '" + printable(shuffled->first) +
+                                  "' reach " + topic +
+                                  " in varying order, although their input has one order.");
   }
 }
 
@@ -70,6 +163,8 @@ void add_standing_harm(Baseline& baseline) {
   std::vector<Anomaly> found;
   find_unacknowledged(idle, baseline, found);
   find_refused(idle, baseline.roles, found);
+  find_promised_copies(baseline, found);
+  if (baseline.has_order) warn_of_shuffled_keys(baseline);
   if (const std::optional<Anomaly> read = find_aborted_read(idle, baseline.roles, true);
       read && !baseline.promises.allows(VerdictKind::aborted_read, read->topic))
     found.push_back({read->topic, "Without faults, " + read->sentence});

@@ -67,6 +67,8 @@ constexpr auto kSymptoms = std::to_array<SymptomRow>({
     {Symptom::replayed_input, "replayed-input"},
     {Symptom::ended_for_good, "ended-for-good"},
     {Symptom::not_recovered, "not-recovered"},
+    {Symptom::handover_copy, "handover-copy"},
+    {Symptom::diverts_for_good, "diverts-for-good"},
 });
 
 template <class Row, std::size_t Size>

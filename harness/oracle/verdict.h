@@ -78,6 +78,8 @@ enum class Symptom : std::uint8_t {
   replayed_input,
   ended_for_good,
   not_recovered,
+  handover_copy,
+  diverts_for_good,
 };
 std::string symptom_name(Symptom symptom);  // "changed-record"
 std::optional<Symptom> symptom_from_name(const std::string& name);

@@ -9,7 +9,7 @@
 namespace wt::harness::process {
 namespace {
 
-constexpr std::size_t kMostCheckpoints = 16;
+constexpr std::size_t kMostCheckpoints = 20;
 // A checkpoint must save this much real time over the one before it, and a twentieth of what that saves.
 constexpr std::chrono::milliseconds kLeastGain{10};
 constexpr int kGainDivisor = 20;
@@ -43,7 +43,8 @@ void Supervisor::choose_checkpoint() {
   if (settings_.fault_times_ns.empty()) return;
   for (const std::shared_ptr<const Checkpoint>& checkpoint : snapshots_.checkpoints()) {
     if (checkpoint->seed != seed_ || checkpoint->pid_series != settings_.pid_series ||
-        (!checkpoint->is_of_start && shares_only_start(settings_, now())))
+        (!checkpoint->is_of_start &&
+         (shares_only_start(settings_, now()) || checkpoint->holds_input != settings_.holds_input)))
       continue;
     if (checkpoint->time_ns < settings_.fault_times_ns.back() &&
         (replayed_ == nullptr || checkpoint->turns > replayed_->turns))
@@ -130,6 +131,7 @@ void Supervisor::before_turn() {
   auto checkpoint =
       std::make_shared<Checkpoint>(Checkpoint{turns_, last_turn_ns_, remarks_.trace, saved_real_time_, seed_,
                                               settings_.pid_series, is_before_input()});
+  checkpoint->holds_input = settings_.holds_input;
   HeldFiles held;
   bool is_whole = true;
   for (Instance& instance : instances_) {

@@ -56,6 +56,7 @@ bool Supervisor::offer(const Instance& instance, bool is_allowed, Kind kind, con
     return false;
   events_.add_fault(event_of(instance, RunEvent::Kind::fault), kind, moment);
   debug(instance);
+  plan_deploy();
   return true;
 }
 
@@ -67,11 +68,35 @@ void Supervisor::debug(const Instance& instance) {
 }
 
 // A fault at a delivery knows no connection, so any service may be the one that it strikes.
-void Supervisor::debug_client(std::uint64_t connection) {
+void Supervisor::on_rule_hit(std::uint64_t connection) {
+  plan_deploy();
   const Endpoint* const owner = network_.owner_of(connection);
   for (const Instance& instance : instances_) {
     if (owner == nullptr ? instance.facts.fetches && !instance.service->is_test : owner == &instance)
       debug(instance);
+  }
+}
+
+void Supervisor::request_stack_dumps() {
+  for (Instance& instance : instances_) {
+    if (instance.pid == 0 || instance.service->is_test || instance.service->spec.role != Role::service)
+      continue;
+    debug(instance);
+    instance.restarts = false;
+    instance.arrivals.push_front({now(), {ShimSignal{0, kShimStackDumps}}});
+  }
+}
+
+void Supervisor::plan_deploy() {
+  if (settings_.deploy_delay_ns && !deploy_ns_) deploy_ns_ = now() + *settings_.deploy_delay_ns;
+}
+
+void Supervisor::offer_deploy() {
+  deploy_ns_ = kNever_ns;
+  for (Service& service : services_) {
+    for_instances(service, [this](Instance& instance) {
+      after_effect(instance, Moment::under_load(instance.service_name), {});
+    });
   }
 }
 
@@ -179,7 +204,9 @@ void Supervisor::on_connect(Instance& instance, std::int64_t port) {
             {instance.service_name, Side::during, is_registry ? Effect::registry : Effect::peer,
              "to " + (is_registry ? "the registry" : network_.name_of(port))}))
     return respond(instance, ShimConnected{0});
-  respond(instance, ShimConnected{open_link(instance, port)});
+  const std::int64_t link = open_link(instance, port);
+  if (link == 0) note_refusal(instance, port);
+  respond(instance, ShimConnected{link});
 }
 
 void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::string& bytes) {
@@ -252,25 +279,51 @@ void Supervisor::on_response(Instance& instance, const ShimSend& send, const std
   respond(instance);
 }
 
+// Returns nothing for a change without faults. A JVM unpacks its native libraries into TMPDIR at each start.
+std::string Supervisor::name_file_effect(Service& service, const ShimChange& change,
+                                         const std::string& name) {
+  const bool is_side_file = change.is_side_file != 0;
+  if (is_side_file && (!length_.has_pace() || service.is_test)) return "";
+  const bool is_library = is_side_file && name.ends_with(".so");
+  std::set<std::string>& known = is_side_file ? service.side_file_effects : service.file_effects;
+  std::string effect = without_numbers(name);
+  if (known.size() < kMaxFileEffects && !is_library) known.insert(effect);
+  if (known.contains(effect)) return effect;
+  if (remarks_.spared_writes.size() < kMaxFileEffects) remarks_.spared_writes.insert(printable(effect));
+  if (is_library) return "";
+  return is_side_file ? "change to another log or temporary file" : "change to another file";
+}
+
 void Supervisor::on_change(Instance& instance, const ShimChange& change, const std::string& file) {
-  if (instance.service->spec.role != Role::service) {
-    instance.file_writers.insert(change.actor.worker);
+  const ServiceSpec& spec = instance.service->spec;
+  if (spec.role != Role::service) {
+    if (change.is_side_file == 0) instance.file_writers.insert(change.actor.worker);
     return respond(instance);
   }
   constexpr std::array kVerbs = {"write to ", "removal of ", "rename to ", "link to "};
   const std::string name = kVerbs.at(change.kind) + file;
-  std::set<std::string>& known = instance.service->file_effects;
-  const std::string effect = without_numbers(name);
-  if (known.size() < kMaxFileEffects) known.insert(effect);
-  instance.file_effect = known.contains(effect) ? effect : "change to another file";
-  if (!before_effect(instance, change.actor,
-                     {instance.service_name, Side::before, Effect::file, instance.file_effect}))
-    return;
-  note_effect(instance, Effect::file);
+  instance.file_effect = name_file_effect(*instance.service, change, name);
+  if (instance.file_effect.empty()) return respond(instance);
+  const Moment moment{.service = instance.service_name,
+                      .side = Side::before,
+                      .effect = Effect::file,
+                      .what = instance.file_effect,
+                      .is_in_place = change.is_in_place != 0};
+  if (!before_effect(instance, change.actor, moment)) return;
+  // ProcessFaults has no switch for a full disk, so a campaign gets none.
+  const bool can_fail = spec.crashes && settings_.front_end == FrontEnd::command_line &&
+                        change.kind == change_write && !moment.is_in_place;
+  if (offer(instance, can_fail, Kind::full_disk, moment)) {
+    note_activity();
+    return respond(instance, ShimRetry{attempt_first, ENOSPC, 0});
+  }
   RunEvent event = event_of(instance, RunEvent::Kind::file);
   event.name = instance.file_effect;
   event.text = printable(name);
-  event.writes = true;
+  event.is_sought = change.is_sought != 0;
+  event.writes = change.is_side_file == 0 || event.is_sought;
+  // An idle service logs too.
+  if (change.is_side_file == 0) note_effect(instance, Effect::file);
   note_event(std::move(event));
   respond(instance);
 }

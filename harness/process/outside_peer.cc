@@ -5,8 +5,11 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <absl/strings/match.h>
+#include <absl/strings/str_format.h>
 #include <array>
 #include <cerrno>
+#include <fstream>
 
 #include "harness/process/problem.h"
 
@@ -72,6 +75,17 @@ std::string OutsidePeer::read() {
   }
   if (wait_ns == 0 && !received_.empty()) was_late_ = true;
   return std::exchange(received_, {});
+}
+
+bool has_real_listener(std::int64_t port) {
+  const std::string local_port = absl::StrFormat(":%04X 0000", port);
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    std::ifstream file(table);
+    for (std::string line; std::getline(file, line);) {
+      if (absl::StrContains(line, local_port) && absl::StrContains(line, ":0000 0A ")) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace wt::harness::process

@@ -5,6 +5,13 @@
 
 namespace wt::harness::process {
 
+// Commands inside get this port for the control API, which exists only outside, so a refusal shows their
+// need.
+inline constexpr std::int64_t kAbsentControlPort = 1;
+
+// Whether a server of the machine listens on the port. It is not contacted.
+bool has_real_listener(std::int64_t port);
+
 class OutsidePeer {
  public:
   // Throws a Problem if nothing listens there.

@@ -18,6 +18,7 @@
 
 #include "harness/process/problem.h"
 #include "harness/process/shared_lines.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::process {
 namespace {
@@ -39,6 +40,14 @@ struct stat status_at(const std::string& path) {
 
 std::string folder_above(const std::string& path) {
   return path.substr(0, path.rfind('/'));
+}
+
+bool append_to_file(const std::string& path, std::string_view bytes) {
+  std::error_code ignored;
+  std::filesystem::create_directories(folder_above(path), ignored);
+  const Descriptor file(
+      ::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, DEFFILEMODE));
+  return file.is_open() && ::write(file.get(), bytes.data(), bytes.size()) == std::ssize(bytes);
 }
 
 void give_mode_and_times(const std::string& path, const struct stat& status) {
@@ -198,7 +207,7 @@ bool Overlay::claim(const ShimClaim& claim, const std::string& path, std::uint64
 // wins.
 void Overlay::open_log(std::uint64_t log, const std::string& path) {
   namespace fs = std::filesystem;
-  if (!logs_.emplace(log, path).second) return;
+  if (!std::exchange(logs_[log].path, path).empty() || sandbox_.is_isolated) return;
   fs::path reached = "/";
   for (const fs::path& name : fs::path(path).relative_path()) {
     reached /= name;
@@ -215,15 +224,23 @@ void Overlay::open_log(std::uint64_t log, const std::string& path) {
   }
 }
 
-void Overlay::append(std::uint64_t log, std::string_view bytes) const {
-  const std::string& path = logs_.at(log);
-  std::error_code ignored;
-  std::filesystem::create_directories(folder_above(path), ignored);
-  const Descriptor file(
-      ::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, DEFFILEMODE));
-  const bool has_arrived =
-      file.is_open() && ::write(file.get(), bytes.data(), bytes.size()) == std::ssize(bytes);
-  if (!has_arrived) SharedLines(sandbox_.dropped_paths()).add(path);
+void Overlay::note_read(std::uint64_t log) const {
+  if (logs_.contains(log)) SharedLines(sandbox_.read_logs()).add(logs_.at(log).path);
+}
+
+void Overlay::deliver_logs() {
+  for (auto& [key, log] : logs_) {
+    const bool is_private =
+        sandbox_.is_isolated || SharedLines(sandbox_.read_logs()).all().contains(log.path);
+    if (!is_private && append_to_file(log.path, std::exchange(log.lines, {}))) {
+      SharedLines(sandbox_.warnings())
+          .add(log.writer + " appends to '" + printable(log.path) +
+               "', which is outside its folder. A variable names it, so the real file gets the lines of "
+               "every run, and no run sees those of another. --isolated prevents that.");
+    } else if (!is_in_working_folder(log.path)) {
+      SharedLines(sandbox_.dropped_paths()).add(log.path);
+    }
+  }
 }
 
 }  // namespace wt::harness::process

@@ -36,10 +36,19 @@ class Overlay {
   bool claim(const ShimClaim& claim, const std::string& path, std::uint64_t limit_bytes,
              const std::function<HeldFiles()>& held_files);
   bool has_claims(const std::string& folder) const;
-  // Takes ShimClaim::log.
-  void append(std::uint64_t log, std::string_view bytes) const;
+  // These take ShimClaim::log.
+  void name_writer(std::uint64_t log, const std::string& name) { logs_[log].writer = name; }
+  void append(std::uint64_t log, std::string_view bytes) { logs_.at(log).lines += bytes; }
+  void note_read(std::uint64_t log) const;
+  // Appends to the real files. Only the end of a run shows whether one is read, and so is state and no log.
+  void deliver_logs();
 
  private:
+  struct Log {
+    std::string path;
+    std::string writer;
+    std::string lines;  // The limit on the files of a run bounds them.
+  };
   struct Copying {
     std::uint64_t room_bytes = 0;
     std::function<HeldFiles()> held_files;
@@ -61,7 +70,7 @@ class Overlay {
 
   const Sandbox sandbox_;
   const std::string run_folder_;
-  std::map<std::uint64_t, std::string> logs_;
+  std::map<std::uint64_t, Log> logs_;
 };
 
 }  // namespace wt::harness::process

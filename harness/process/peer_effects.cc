@@ -31,9 +31,10 @@ void Supervisor::note_exchange(Instance& instance, const Link& link, bool has_en
   if (tap.access() == Access::login && knows_polls) return;
   if (tap.access() == Access::write && has_ended) ++instance.facts.peer_writes;
   if (tap.access() == Access::write) return note_effect(instance, faults::Effect::peer);
+  exchanges_.note_repetition(tap.shape(), now());
   const TimeNs earlier_ns = note_repetition(instance, tap.shape());
   if (earlier_ns <= length_.last_input_ns() || !knows_polls) return prolong_run(instance);
-  if (has_ended && length_.is_poll(now(), earlier_ns)) exchanges_.note_poll(tap.shape());
+  if (has_ended && length_.is_poll(now(), earlier_ns)) exchanges_.note_poll(tap.shape(), now());
 }
 
 void Supervisor::on_peer_response(Instance& instance, std::int64_t id, const std::string& bytes) {
@@ -71,6 +72,28 @@ void Supervisor::cut_off(Instance& peer, DurationNs duration_ns) {
   note_event(peer, "drops its connections, and refuses new ones for a while");
 }
 
+void Supervisor::begin_outage(Instance* peer) {
+  const DurationNs outage_ns = settings_.deploy_delay_ns ? faults::Retries::kWithDeploy_ns : kPeerOutage_ns;
+  length_.plan_outage_end(now(), now() + outage_ns);
+  peer != nullptr ? cut_off(*peer, outage_ns) : network_.cut_off_registry(now() + outage_ns);
+  if (!settings_.deploy_delay_ns) peer_outage_ = {peer, now(), faults::Retries(now())};
+}
+
+// An instance that has exited has given up, so the attempts of its successors prolong nothing.
+void Supervisor::note_refusal(Instance& instance, std::int64_t port) {
+  if (!network_.was_bound(port) && !network_.is_of_cluster(port)) instance.refused_ports.insert(port);
+  if (!peer_outage_ || now() >= length_.outage_end_ns()) return;
+  auto& [peer, began_ns, retries] = *peer_outage_;
+  const bool is_down = peer == nullptr ? network_.is_of_registry(port) : network_.server_of(port) == peer;
+  if (!is_down || instance.started_ns > began_ns || instance.service->spec.role != Role::service) return;
+  retries.note(now());
+  const TimeNs end_ns =
+      std::max(began_ns + kPeerOutage_ns, std::min(retries.given_up_ns(kPeerOutage_ns), retries.bound_ns()));
+  length_.plan_outage_end(now(), end_ns);
+  if (peer == nullptr) return network_.cut_off_registry(end_ns);
+  peer->slow_until_ns = peer->refuses_until_ns = end_ns;
+}
+
 void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const faults::Moment& moment) {
   using faults::Kind;
   const Link& link = *network_.find(id);
@@ -79,21 +102,24 @@ void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const fa
   const ServiceSpec& spec = peer->service->spec;
   if (offer(instance, spec.crashes, Kind::peer_crash, moment)) return crash_peer(*peer);
   // Without the oracle's pace, a campaign's own timeouts would have to allow for the outage.
-  if (offer(instance, spec.is_unavailable_at_times && length_.has_pace(), Kind::peer_outage, moment)) {
-    length_.plan_outage_end(now(), now() + kPeerOutage_ns);
-    return cut_off(*peer, kPeerOutage_ns);
-  }
-  if (link.peer_tap->protocol() != PeerTap::Protocol::http || moment.steps.empty()) return;
+  if (offer(instance, spec.is_unavailable_at_times && length_.has_pace(), Kind::peer_outage, moment))
+    return begin_outage(peer);
+  const auto offer_delay = [&](bool is_allowed, Kind kind, const faults::Moment& call) {
+    if (!offer(instance, is_allowed, kind, call)) return;
+    peer->slow_until_ns = now() + faults::row_of(kind).delay_ms * kMillisecond_ns;
+    network_.hold_responses(id, peer->slow_until_ns);
+  };
   faults::Moment call = moment;
   call.side = faults::Side::during;
-  const std::string method = call.steps[0].substr(0, call.steps[0].find(' '));
-  call.what = absl::StrCat("to ", method, " at ", network_.name_of(link.port));
+  call.what = "from " + network_.name_of(link.port);
   for (std::string& name : call.steps) name.insert(0, "to ");
+  offer_delay(spec.is_late_at_times && length_.has_pace(), Kind::peer_slow, call);
+  if (link.peer_tap->protocol() != PeerTap::Protocol::http || moment.steps.empty()) return;
+  const std::string method = moment.steps[0].substr(0, moment.steps[0].find(' '));
+  call.what = absl::StrCat("to ", method, " at ", network_.name_of(link.port));
   if (offer(instance, spec.is_unavailable_at_times, Kind::peer_unavailable, call))
     return network_.respond_instead(id, kUnavailableResponse);
-  if (!offer(instance, spec.is_late_at_times, Kind::peer_late, call)) return;
-  peer->slow_until_ns = now() + faults::row_of(Kind::peer_late).delay_ms * kMillisecond_ns;
-  network_.hold_responses(id, peer->slow_until_ns);
+  offer_delay(spec.is_late_at_times, Kind::peer_late, call);
 }
 
 // The schema registry belongs to the cluster, but to a service it is one more HTTP peer.
@@ -115,8 +141,7 @@ void Supervisor::send_to_registry(Instance& instance, std::int64_t id, const std
         {instance.service_name, side, faults::Effect::registry, side == Side::during ? "to " + name : name});
   };
   if (strikes(begins, Kind::peer_outage, Side::before)) {
-    length_.plan_outage_end(now(), now() + kPeerOutage_ns);
-    network_.cut_off_registry(now() + kPeerOutage_ns);
+    begin_outage(nullptr);
   } else if (strikes(begins, Kind::lost_connection, Side::before)) {
     network_.reset(id);
   } else if (strikes(begins, Kind::peer_unavailable, Side::during)) {

@@ -145,4 +145,17 @@ Variables Postgres::client_variables() const {
           {"SPRING_DATASOURCE_PASSWORD", password_}};
 }
 
+std::vector<std::string> Postgres::sequence_shift(std::int64_t number) {
+  const std::string shift =
+      absl::StrCat("$$BEGIN PERFORM setval(format('%I.%I', schemaname, sequencename), ", number,
+                   ") FROM pg_sequences WHERE coalesce(last_value, start_value) < ", number,
+                   " AND max_value > ", number, "; END$$");
+  return {"psql", "-Xqc",
+          absl::StrCat(
+              "DO ", shift,
+              "; CREATE SCHEMA wavetank; CREATE FUNCTION wavetank.shift() RETURNS event_trigger LANGUAGE "
+              "plpgsql AS ",
+              shift, "; CREATE EVENT TRIGGER wavetank ON ddl_command_end EXECUTE FUNCTION wavetank.shift()")};
+}
+
 }  // namespace wt::harness::process

@@ -31,6 +31,9 @@ class Postgres {
   static std::string altered_settings(const std::string& run_folder);
   static bool is_ready(const std::string& run_folder);
 
+  // Returns a command after which every sequence, also one that is created later, goes on behind this number.
+  static std::vector<std::string> sequence_shift(std::int64_t number);
+
  private:
   std::string programs_;
   std::string user_;

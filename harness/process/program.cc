@@ -183,6 +183,7 @@ void add_runtime_settings(Program& program, Variables& variables, ShimLoad load)
   if (program.traits.runtime == runtime_python) {
     set("PYTHONDONTWRITEBYTECODE", "1");
     set("PYTHONUNBUFFERED", "1");
+    if (load == load_none) variables.try_emplace("PYTHONFAULTHANDLER", "1");
   }
   if (program.traits.runtime == runtime_java) {
     const std::vector<std::string> options = java_options(load);

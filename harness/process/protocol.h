@@ -112,6 +112,10 @@ enum ShimChangeKind { change_write, change_removal, change_rename, change_link }
 struct ShimChange {
   struct ShimActor actor;
   enum ShimChangeKind kind;
+  uint8_t is_side_file;  // It is a log, or lies in TMPDIR.
+  uint8_t is_sought;     // The instance has looked for it, as for a checkpoint.
+  uint8_t is_in_place;   // The call names a position, as databases do.
+  uint8_t unused;
 };
 
 // The change that ShimChange announced is done.
@@ -166,6 +170,17 @@ struct ShimAppend {
   uint64_t log;
 };
 
+// The process reads the run's copy of a file, which has this key if it is a log.
+struct ShimReadCopy {
+  uint64_t log;
+};
+// A thread of the service has waited without a deadline: for long, or until librdkafka woke it.
+struct ShimWait {
+  int64_t began_ns;
+  int64_t ended_ns;  // INT64_MAX: it is still waiting.
+  int32_t thread;
+  int32_t is_ended_by_client;
+};
 struct ShimListen {
   int64_t port;
 };
@@ -328,7 +343,7 @@ struct ShimBound {
 // The effect has not happened. The thread waits so long, and announces it again as that attempt.
 struct ShimRetry {
   enum ShimAttempt attempt;
-  int32_t unused;
+  int32_t error;  // Unless it is 0, the call fails with it instead.
   int64_t delay_ns;
 };
 
@@ -357,6 +372,8 @@ struct ShimIncoming {
 enum { kShimCommands = -1 };
 // All processes of a test command but its clusters.
 enum { kShimForeground = -2 };
+// Each process whose runtime can print its stacks gets the signal for that, of which it may die.
+enum { kShimStackDumps = -3 };
 
 // The payload has the bytes, and is empty at the end of the input.
 struct ShimInput {
@@ -397,7 +414,7 @@ struct ShimReap {
 // clang-format off
 #define WT_SHIM_MESSAGES(X) \
   X(ShimHello) X(ShimExec) X(ShimIdle) X(ShimConnect) X(ShimBind) X(ShimSend) X(ShimChange) X(ShimChanged) \
-  X(ShimRead) X(ShimHalt) X(ShimStuck) X(ShimPrint) \
+  X(ShimReadCopy) X(ShimWait) X(ShimRead) X(ShimHalt) X(ShimStuck) X(ShimPrint) \
   X(ShimWork) X(ShimListen) X(ShimUnbind) X(ShimOutput) X(ShimAhead) X(ShimProblem) X(ShimBusy) \
   X(ShimGrown) X(ShimClaim) X(ShimAppend) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
   X(ShimShutdown) X(ShimClose) X(ShimConsumed) X(ShimSetup) X(ShimProgram) X(ShimConnected) X(ShimBound) \

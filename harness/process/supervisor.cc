@@ -56,6 +56,7 @@ Supervisor::Supervisor(Surroundings& surroundings, Snapshots& snapshots, Address
 Supervisor::~Supervisor() {
   for (Service& service : services_) remove(service);
   snapshots_.checkpoints().remove(replayed_);
+  overlay_.deliver_logs();
   if (image_) image_->take_back(folder_.path());
 }
 
@@ -113,6 +114,10 @@ Remarks Supervisor::remarks() const {
                         "personality(ADDR_NO_RANDOMIZE).");
   }
   for (const auto& [port, caller] : network_.unknown_ports()) {
+    const auto has_called = [number = port](const Instance& one) {
+      return one.service->is_test && one.refused_ports.contains(number);
+    };
+    if (std::ranges::any_of(instances_, has_called) && has_real_listener(port)) all.test_needs_machine = true;
     all.notes.insert(
         absl::StrCat(caller, " connects to ", network_.name_of(port),
                      ", where nothing in the simulation listens, and is refused.",
@@ -159,6 +164,8 @@ Service& Supervisor::add(ServiceSpec spec) {
     if (other.spec.launch.name == launch.name) fs::remove_all(other.folder);
   }
   for (const std::int64_t port : spec.outside_ports) {
+    if (settings_.sandbox.is_isolated)
+      throw Problem{"process.start", "cannot have outside_ports, because its campaign is isolated."};
     if (network_.is_of_cluster(port))
       throw Problem{"process.start",
                     absl::StrCat("cannot have the cluster's port ", port, " in outside_ports.")};
@@ -280,6 +287,7 @@ void Supervisor::send_sigterm(Instance& instance, bool restarts) {
   instance.arrivals.push_front(
       {now(), {ShimSignal{SIGTERM, settings_.front_end == FrontEnd::command_line ? kShimCommands : 0}}});
   instance.kill_at_ns = now() + instance.service->spec.grace_ns;
+  instance.sigterm_ns = now();
   instance.kill_reason = "SIGKILL after the grace period";
   note_event(instance, "gets SIGTERM");
 }
@@ -403,7 +411,7 @@ TimeNs Supervisor::due_ns(const Instance& instance) {
 }
 
 TimeNs Supervisor::next_due_ns() const {
-  TimeNs next_ns = network_.next_release_ns();
+  TimeNs next_ns = std::min(network_.next_release_ns(), deploy_ns_.value_or(kNever_ns));
   for (const Service& service : services_) next_ns = std::min(next_ns, next_start_ns(service));
   for (const Instance& instance : instances_) next_ns = std::min(next_ns, due_ns(instance));
   return next_ns;
@@ -413,6 +421,7 @@ void Supervisor::run() {
   remove_leavers();
   while (next_due_ns() <= now() && !surroundings_.failed()) {
     if (network_.release_responses()) note_activity();
+    if (deploy_ns_.value_or(kNever_ns) <= now()) offer_deploy();
     for (Service& service : services_) {
       if (next_start_ns(service) <= now()) start(service);
     }

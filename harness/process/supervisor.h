@@ -5,6 +5,7 @@
 #include <functional>
 #include <list>
 
+#include "harness/faults/retries.h"
 #include "harness/process/budgets.h"
 #include "harness/process/event_log.h"
 #include "harness/process/folder_image.h"
@@ -50,6 +51,7 @@ struct Service {
   bool is_removed = false;
   bool is_test = false;
   std::set<std::string> file_effects;
+  std::set<std::string> side_file_effects;  // See ShimChange.
 };
 
 struct Instance : Endpoint {
@@ -82,6 +84,10 @@ struct Instance : Endpoint {
   TimeNs started_ns = 0;
   TimeNs ended_ns = kNever_ns;  // It stays so if the test has removed the service.
   bool was_killed = false;
+  TimeNs sigterm_ns = kNever_ns;
+  bool has_died_of_sigterm = false;
+  std::map<std::pair<TimeNs, std::int32_t>, TimeNs>
+      waits;  // The ends of each ShimWait, by its start and thread.
   TimeNs due_ns = 0;
   bool has_begun = false;
   bool is_ahead = false;     // Its turn goes on at `due_ns`.
@@ -150,7 +156,11 @@ class Supervisor {
   void kill_client(std::uint64_t connection, bool restart);
   void hold_client(std::uint64_t connection, bool restart);
   void release_client(std::uint64_t connection);
-  void debug_client(std::uint64_t connection);
+  void on_rule_hit(std::uint64_t connection);
+  // Runs the debugger, if there is one, and has the runtimes print their stacks. Their processes may die of
+  // that.
+  void request_stack_dumps();
+  void deliver_logs() { overlay_.deliver_logs(); }
 
   void note_activity() { length_.note_input(now()); }
   RunLength& length() { return length_; }
@@ -159,6 +169,7 @@ class Supervisor {
     return !instances_.empty() && length_.is_lingering(now(), instances_.back().started_ns);
   }
   const Exchanges& exchanges() const { return exchanges_; }
+  void note_end_of_work() { exchanges_.conclude_polls(length_.work_end_ns()); }
   std::vector<RunEvent> events(TimeNs start_ns) {
     return events_.events(exchanges_, network_.calls().calls(), start_ns);
   }
@@ -179,6 +190,12 @@ class Supervisor {
   Remarks remarks() const;
 
  private:
+  struct PeerOutage {
+    Instance* peer = nullptr;  // Null stands for the registry.
+    TimeNs began_ns = 0;
+    faults::Retries retries;
+  };
+
   TimeNs now() const { return surroundings_.now_ns(); }
   void guard(const Service& service, const std::function<void()>& action);
   void for_instances(Service& service, const std::function<void(Instance&)>& action);
@@ -242,6 +259,9 @@ class Supervisor {
   bool offer(const Instance& instance, bool is_allowed, faults::Kind kind, const faults::Moment& moment,
              faults::KindSet sequels = {});
   void debug(const Instance& instance);
+  void plan_deploy();
+  void offer_deploy();
+  std::string name_file_effect(Service& service, const ShimChange& change, const std::string& name);
   void offer_crash(Instance& instance, const faults::Moment& moment);
   bool offer_worker_kill(Instance& instance, ShimActor actor, const faults::Moment& moment);
   void offer_handover(Instance& instance, const faults::Moment& moment);
@@ -269,6 +289,8 @@ class Supervisor {
   void on_send_of_peer(Instance& peer, const ShimSend& send);
   void offer_peer_faults(Instance& instance, std::int64_t id, const faults::Moment& moment);
   void crash_peer(Instance& peer);
+  void begin_outage(Instance* peer);
+  void note_refusal(Instance& instance, std::int64_t port);
   void cut_off(Instance& peer, DurationNs duration_ns);
 
   Surroundings& surroundings_;
@@ -293,6 +315,8 @@ class Supervisor {
   std::chrono::nanoseconds used_real_time_{0};
   std::chrono::steady_clock::time_point action_began_{};
   bool has_held_test_ = false;
+  std::optional<PeerOutage> peer_outage_;
+  std::optional<TimeNs> deploy_ns_;  // It is there once a fault has struck.
   std::uint64_t sends_ = 0;
   std::uint64_t timeline_lines_ = 0;
   std::shared_ptr<const Checkpoint> replayed_;  // The run has yet to reach it.

@@ -26,17 +26,6 @@ bool is_of_docker(std::int64_t port, const std::string& unix_socket, const Varia
          host->second.ends_with(unix_socket.empty() ? absl::StrCat(":", port) : unix_socket);
 }
 
-bool has_real_listener(std::int64_t port) {
-  const std::string local_port = absl::StrFormat(":%04X 0000", port);
-  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
-    std::ifstream file(table);
-    for (std::string line; std::getline(file, line);) {
-      if (absl::StrContains(line, local_port) && absl::StrContains(line, ":0000 0A ")) return true;
-    }
-  }
-  return false;
-}
-
 bool only_launches(const Program& program) {
   const std::string name = std::filesystem::path(program.path).filename();
   return name == "wavetank" || name == "ctest" || name == "timeout";

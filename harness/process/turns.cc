@@ -30,6 +30,22 @@ struct Handlers : Functions... {
 template <class... Functions>
 Handlers(Functions...) -> Handlers<Functions...>;
 
+// Only the latest waits can explain a stall.
+void note_wait(Instance& instance, const ShimWait& wait) {
+  constexpr std::size_t kMostWaits = 10'000;
+  if (instance.waits.size() == kMostWaits) instance.waits.erase(instance.waits.begin());
+  instance.waits[{wait.began_ns, wait.thread}] = wait.ended_ns;
+  if (wait.ended_ns != kNever_ns && wait.is_ended_by_client == 0)
+    instance.waits.erase({wait.began_ns, wait.thread});
+}
+
+// A shell passes SIGTERM on, and then dies of it in any case.
+void note_death(Instance& instance, const ShimEnded& end) {
+  const bool is_shell = end.is_first_process != 0 && instance.program.traits.runtime == runtime_shell;
+  if (WIFSIGNALED(end.status) && WTERMSIG(end.status) == SIGTERM && !is_shell)
+    instance.has_died_of_sigterm = true;
+}
+
 }  // namespace
 
 void Supervisor::take_turn(Instance& instance) {
@@ -63,7 +79,7 @@ void Supervisor::take_turn(Instance& instance) {
     if (!message) return end(instance, "");
     // These depend on real paths.
     if (message->as<ShimExec>() == nullptr && message->as<ShimClaim>() == nullptr &&
-        message->as<ShimAppend>() == nullptr) {
+        message->as<ShimAppend>() == nullptr && message->as<ShimReadCopy>() == nullptr) {
       remarks_.trace =
           fold64(fold64(remarks_.trace, hash_text(message->body_bytes())), hash_text(message->payload));
     }
@@ -98,8 +114,8 @@ void Supervisor::kill_worker(Instance& instance, std::int32_t worker) {
 TimeNs Supervisor::horizon_ns(const Instance& instance) const {
   // A turn with records ends with faults, and a hold begins at the end of the turn.
   if (instance.got_records || !instance.held_connections.empty()) return 0;
-  TimeNs time_ns =
-      std::min({surroundings_.passive_until_ns(), instance.kill_at_ns, network_.next_release_ns()});
+  TimeNs time_ns = std::min({surroundings_.passive_until_ns(), instance.kill_at_ns,
+                             network_.next_release_ns(), deploy_ns_.value_or(kNever_ns)});
   if (!instance.arrivals.empty()) time_ns = std::min(time_ns, instance.arrivals.front().time_ns);
   for (const Service& service : services_) {
     if (!service.spec.outside_ports.empty()) return 0;
@@ -137,7 +153,10 @@ void Supervisor::handle(Instance& instance, const Message& message) {
                },
                [&](const ShimClaim& claim) { on_claim(instance, claim, payload); },
                [&](const ShimAppend& append) { overlay_.append(append.log, payload); },
+               [&](const ShimReadCopy& read) { overlay_.note_read(read.log); },
+               [&](const ShimWait& wait) { note_wait(instance, wait); },
                [&](const ShimEnded& ended) {
+                 note_death(instance, ended);
                  if (ended.is_first_process == 0) return note_own_end(instance, ended, printable(payload));
                  instance.own_end = ended;
                  end(instance, "");
@@ -145,7 +164,8 @@ void Supervisor::handle(Instance& instance, const Message& message) {
                [&](const ShimSend& send) { on_send(instance, send, payload); },
                [&](const ShimChange& change) { on_change(instance, change, payload); },
                [&](const ShimChanged& changed) {
-                 after_effect(instance, faults::Effect::file, instance.file_effect, changed.actor);
+                 if (!instance.file_effect.empty())
+                   after_effect(instance, faults::Effect::file, instance.file_effect, changed.actor);
                  respond(instance);
                },
                [&](const ShimWork& work) { on_work(instance, work); },
@@ -199,10 +219,7 @@ void Supervisor::on_bind(Instance& instance, std::int64_t port, bool reuses_port
 }
 
 void Supervisor::on_claim(Instance& instance, const ShimClaim& claim, const std::string& path) {
-  if (claim.log != 0)
-    warn(instance, "appends to '" + printable(path) +
-                       "', which is outside its folder. A variable names it, so the real file gets the lines "
-                       "of every run, and no run sees those of another.");
+  if (claim.log != 0) overlay_.name_writer(claim.log, instance.service_name);
   const auto held_files = [this] {
     HeldFiles held;
     for (const Instance& one : instances_) {
@@ -234,6 +251,8 @@ void Supervisor::on_busy(Instance& instance, const ShimBusy& busy) {
 }
 
 void Supervisor::on_problem(Instance& instance, const ShimProblem& problem, const std::string& text) {
+  if (instance.service->is_test && (problem.kind <= problem_operation || problem.kind == problem_named_pipe))
+    remarks_.test_needs_machine = true;
   if (problem.kind < problem_outside_file) throw describe_problem(problem, text);
   const std::string what = describe_problem(problem, text).text(settings_.front_end);
   has_changed_real_file_ = has_changed_real_file_ || problem.kind == problem_outside_file;

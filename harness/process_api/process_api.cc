@@ -106,6 +106,7 @@ class SettlingProcesses {
 
   void heal() {
     has_waited_for_cluster_ = supervisor_.may_still_act();
+    supervisor_.note_end_of_work();
     run_.heal();
   }
 
@@ -124,7 +125,8 @@ class SettlingProcesses {
       living.subscriptions.merge(facts.subscriptions);
     }
     // After a fault, a poll may find work only when a lease or a backoff in the database is over.
-    const bool awaits_poll = run_.has_faults() && supervisor_.exchanges().has_polls();
+    const bool awaits_poll =
+        run_.has_faults() && !run_.has_released_input() && supervisor_.exchanges().has_polls();
     bool may_act = has_waited_for_cluster_ || supervisor_.may_still_act() || awaits_poll;
     for (const std::string& id : run_.cluster().groups()) {
       if (!living.groups.contains(id)) continue;
@@ -197,8 +199,8 @@ Process::Process(Run& run, const std::string& name, const std::vector<std::strin
 Process::~Process() {
   if (state_->owner.expired()) return;
   process::Supervisor& supervisor = state_->supervisor();
-  state_->impl.tests_recovery() ? supervisor.remove_soon(state_->service())
-                                : supervisor.remove(state_->service());
+  state_->impl.keeps_processes() ? supervisor.remove_soon(state_->service())
+                                 : supervisor.remove(state_->service());
 }
 
 void Process::settle(Run& run, Duration quiet) {
@@ -206,7 +208,8 @@ void Process::settle(Run& run, Duration quiet) {
   const process::OneProcessor processor;
   SettlingProcesses processes(run.impl_);
   const wt::DurationNs quiet_ns =
-      std::max(checked_span(quiet, "quiet"), run.impl_.pace().value_or(process::Pace{}).quiet_ns);
+      std::max({checked_span(quiet, "quiet"), run.impl_.pace().value_or(process::Pace{}).quiet_ns,
+                run.impl_.script().is_patient ? process::RunLength::kPatience_ns : 0});
   process::Settling<SettlingProcesses> settling(processes, quiet_ns,
                                                 [&] { return processes.unfinished_work(); });
   const std::string problem = settling.settle([&processes] { processes.heal(); });

@@ -19,7 +19,7 @@ void SupervisedProcesses::add_to(search::Played& played) const {
   }
   played.last_input_ns = supervisor_->length().last_input_ns() - run_.epoch_ns();
   if (run_.script().lists_steps) played.memory_bytes = supervisor_->memory_bytes();
-  played.has_had_outage = supervisor_->length().has_had_outage();
+  played.outage_ns = supervisor_->length().outage_ns();
   played.is_restless = supervisor_->length().is_restless();
   for (const auto& instance : supervisor_->instances()) {
     if (instance.number == 1) played.output += instance.service->output;
@@ -53,6 +53,14 @@ void SupervisedProcesses::add_to(search::History& history) {
         .replacement = instance.number > 1,
         .is_supervised = instance.service->spec.restarts && instance.restarts.value_or(true),
         .may_keep_state = !instance.service->file_effects.empty() || !instance.peer_writes.empty()};
+    search::ClientProcess& process = history.processes[pid];
+    // Frameworks raise the signal again once they have shut down.
+    process.has_stopped_cleanly =
+        instance.sigterm_ns != wt::kNever_ns && !instance.was_killed &&
+        (!instance.has_died_of_sigterm || instance.ended_ns - instance.sigterm_ns > wt::kMillisecond_ns);
+    for (const auto& [start, end_ns] : instance.waits)
+      process.waits.push_back(
+          {start.first - run_.epoch_ns(), end_ns == wt::kNever_ns ? end_ns : end_ns - run_.epoch_ns()});
     ++history.service_starts;
     if (instance.number > 1)
       history.changes.push_back({instance.started_ns - run_.epoch_ns(), Change::Kind::started, pid});

@@ -149,6 +149,24 @@ void SupervisedProcesses::watch_starts() {
   }
 }
 
+std::string SupervisedProcesses::dump_stacks() {
+  std::map<int, std::size_t> printed;
+  for (const Instance& one : supervisor_->instances()) {
+    if (one.service->spec.role == process::Role::service)
+      printed[one.service->index] = one.service->output.size();
+  }
+  supervisor_->request_stack_dumps();
+  run_.port().sleep_until(run_.port().now_ns() + wt::kSecond_ns);
+  std::string text;
+  for (const Instance& one : supervisor_->instances()) {
+    const auto earlier = printed.extract(one.service->index);
+    if (earlier && one.service->output.size() > earlier.mapped())
+      text += "# The stacks of " + one.service_name + ", after a signal from the search\n" +
+              one.service->output.substr(earlier.mapped());
+  }
+  return text;
+}
+
 // The run's result is complete by now. A process that fails from here on only leaves its work undone.
 void SupervisedProcesses::test_recovery(const search::RecoveryTest& test, search::Played& played) {
   RecoveryTester tester(run_, test);

@@ -42,7 +42,7 @@ class SupervisedProcesses final : public RunProcesses {
     supervisor_->network().on_closed(connection, is_reset);
   }
   void on_signal(std::uint64_t connection, detail::PortUser::Signal signal, bool restart) override;
-  void on_hit(std::uint64_t connection) override { supervisor_->debug_client(connection); }
+  void on_hit(std::uint64_t connection) override { supervisor_->on_rule_hit(connection); }
   void on_write(std::uint64_t connection) override {
     owners_.try_emplace(connection, supervisor_->network().owner_of(connection));
   }
@@ -60,6 +60,7 @@ class SupervisedProcesses final : public RunProcesses {
   wt::harness::process::Remarks remarks() const override { return supervisor_->remarks(); }
   void add_to(search::Played& played) const override;
   void add_to(search::History& history) override;
+  std::string dump_stacks() override;
   void keep_leavers() override { supervisor_->keep_leavers(); }
   void test_recovery(const search::RecoveryTest& test, search::Played& played) override;
 

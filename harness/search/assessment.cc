@@ -21,6 +21,7 @@ Circumstance circumstance_of(const Verdict& verdict, const Baseline& baseline, c
                              const oracle::FaultFacts& facts) {
   // A redelivery is a consequence of that commit, and comes only if the new owner starts from it.
   if (verdict.kind == VerdictKind::foreign_commit) return Circumstance::undisturbed;
+  if (facts.hands_over && history.has_only_clean_changes()) return Circumstance::handover;
   const bool has_restart =
       history.has_change(ProcessChange::Kind::killed) || history.has_change(ProcessChange::Kind::exited);
   const TimeNs fault_ns = time_of_fault(history, facts.struck_ns);
@@ -73,10 +74,13 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
         {facts.longest_delay_ns, faults::row_of(fault.kind).delay_ms * kMillisecond_ns, fault.outage_ns()});
     if (faults::row_of(fault.kind).has(faults::gives_retriable_error))
       facts.error_delay_ns = std::max(facts.error_delay_ns, fault.delay_ms * kMillisecond_ns);
+    facts.breaks |= !faults::kHandovers.has(fault.kind) &&
+                    !faults::KindSet{slow_thread, slow, late, peer_slow}.has(fault.kind);
     if (fault.kind == unclean_election) facts.unclean_elections.push_back(fault.site.topic);
     facts.is_restartable |= fault.target.restartable || fault.subject() == faults::Subject::process;
   }
   facts.kills = trial.has(faults::kKills);
+  facts.hands_over = trial.has(faults::kHandovers);
   const auto has = [&trial](faults::Trait trait) { return trial.has(faults::kinds_with(trait)); };
   facts.kills_later = has(faults::kills_later);
   facts.makes_zombie = trial.has({zombie});
@@ -102,7 +106,9 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
 Outcome outcome_of(const oracle::Judgement& judgement, const Baseline& baseline,
                    const oracle::Observation& run, const Trial& trial, const oracle::FaultFacts& facts,
                    const Settings& settings) {
-  Outcome outcome{.verdict = judgement.verdict, .excuses = judgement.excuses};
+  Outcome outcome{.verdict = judgement.verdict,
+                  .has_handover_copies = judgement.has_handover_copies,
+                  .excuses = judgement.excuses};
   for (const Fault& fault : trial.faults) {
     if (!std::ranges::all_of(trial.faults, &Fault::has_rule)) break;
     outcome.rules.emplace_back(faults::rule_of(fault));

@@ -42,7 +42,8 @@ bool is_poll(const Fault& fault) {
 
 // The outage stage chooses the few occurrences of these itself.
 bool has_no_classes(const Fault& fault) {
-  return faults::kOutageStage.has(fault.kind) && fault.subject() != Subject::process;
+  return fault.kind == Kind::peer_slow ||
+         (faults::kOutageStage.has(fault.kind) && fault.subject() != Subject::process);
 }
 
 // The table's kills strike at the same places.
@@ -87,6 +88,7 @@ std::string step_key(const Member& member, const Trail& trail) {
     return moment.side == Side::after ? fault.stem
                                       : absl::StrCat(fault.stem, "\n", trail.effect, "\n", position);
   }
+  if (fault.kind == Kind::full_disk) return fault.stem;
   // A second instance needs seconds to join, and the other faults do not cut a series of writes in two.
   if (fault.kind == Kind::second_instance || moment.effect == Effect::file)
     return absl::StrCat(moment.service, "\n", static_cast<int>(fault.kind));
@@ -185,17 +187,21 @@ std::vector<std::uint64_t> features_of(const Member& member, bool with_paths) {
   const Occurrence& one = member.occurrence();
   const bool is_error = (fault.kind == Kind::lost_connection && fault.moment.side == Side::before) ||
                         fault.kind == Kind::peer_unavailable || fault.kind == Kind::peer_late;
+  const bool has_all_situations = faults::row_of(fault.kind).situations == faults::Situations::all;
+  if (fault.moment.effect == Effect::file && !with_paths && one.place > 0 &&
+      (fault.kind == Kind::crash || fault.kind == Kind::full_disk))
+    return {one.place};
   if (one.paths[0] == 0 || one.purpose != Purpose::work || fault.kind == Kind::second_instance ||
       !(one.writes || is_error))
     return {};
-  if (!with_paths) return {one.action};
-  if (faults::row_of(fault.kind).situations != faults::Situations::all) return {};
+  if (!with_paths) return {one.action + (has_all_situations ? one.place : 0)};
+  if (!has_all_situations) return {};
   return {one.paths[0] + one.action, one.paths[1] + one.action};
 }
 
 // Adds a member for each action, and then for each path, that the situations have left out. The rarest paths
 // come first. `untried` counts those beyond the limit.
-Group classes_of(const Group& group, const Catalogue& catalogue, std::int64_t& untried) {
+Group classes_of(const Group& group, const Catalogue& catalogue, std::multiset<std::string>& untried) {
   Group chosen = representatives(group, catalogue);
   for (const bool with_paths : {false, true}) {
     std::map<std::uint64_t, std::size_t> lacking;
@@ -219,7 +225,7 @@ Group classes_of(const Group& group, const Catalogue& catalogue, std::int64_t& u
       if (++added[member.occurrence().action] <= kMostPaths) {
         chosen.push_back(member);
       } else {
-        ++untried;
+        untried.insert(member.fault().stem);
       }
     }
   }
@@ -307,7 +313,7 @@ std::string stem_of_name(std::string name) {
 }
 
 std::vector<Trial> class_trials(const Catalogue& catalogue) {
-  std::int64_t untried = 0;
+  std::multiset<std::string> untried;
   using Rank = std::tuple<bool, bool, std::size_t, bool, Kind>;
   std::vector<std::pair<Rank, Trial>> ranked;
   for (const Group& group : groups_of(catalogue)) {
@@ -340,7 +346,8 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
 
 bool matches_pattern(const Trial& trial, const std::string& pattern) {
   if (pattern == kOutageStagePattern)
-    return trial.is_in_outage_stage || trial.has_flowing_input || trial.has(faults::kOutageStage);
+    return trial.is_in_outage_stage || trial.has_flowing_input || trial.has_deploy() ||
+           trial.has(faults::kOutageStage);
   std::string names = trial.name();
   for (const Fault& fault : trial.faults) {
     for (const std::string& name : fault.other_names) names += " + " + name;
@@ -365,11 +372,12 @@ bool is_aimed_at(const Trial& trial, const std::vector<std::string>& services, c
 }
 
 std::string describe_untried_paths(const Catalogue& catalogue) {
-  std::int64_t untried = 0;
+  std::multiset<std::string> untried;
   for (const Group& group : groups_of(catalogue)) classes_of(group, catalogue, untried);
-  if (untried == 0) return "";
-  return absl::StrCat("A step gets classes for at most ", kMostPaths, " further paths, which leaves out ",
-                      counted(untried, "fault"), ".");
+  if (untried.empty()) return "";
+  return absl::StrCat("A step gets classes for at most ", kMostPaths,
+                      " further paths or repetitions, which leaves out ",
+                      counted(std::ssize(untried), "fault"), ", such as '", *untried.begin(), "'.");
 }
 
 std::string list_every_pass(const std::string& point, std::uint64_t count, Catalogue& catalogue) {
@@ -440,12 +448,14 @@ TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial) {
 std::pair<std::vector<Trial>, std::string> find_trials(const Catalogue& catalogue, const std::string& name) {
   std::vector<Trial> trials(1);
   const bool flows = name.starts_with(kFlowingPrefix);
-  if (flows && !catalogue.can_flow) return {{}, name};
+  if (flows && !catalogue.flowing) return {{}, name};
   for (const std::string& part :
        std::vector<std::string>(absl::StrSplit(name.substr(flows ? kFlowingPrefix.size() : 0), " + "))) {
     for (Trial& trial : std::exchange(trials, {})) {
-      for (const Fault& fault : faults_named(catalogue, part, trial))
-        trials.emplace_back(trial).faults.push_back(fault);
+      // A step has other passes between the polls when the input flows.
+      std::vector<Fault> named = flows ? faults_named(*catalogue.flowing, part, trial) : std::vector<Fault>();
+      if (named.empty() || named.front().has_rule()) named = faults_named(catalogue, part, trial);
+      for (const Fault& fault : named) trials.emplace_back(trial).faults.push_back(fault);
     }
     if (trials.empty()) return {{}, part};
   }
@@ -453,6 +463,35 @@ std::pair<std::vector<Trial>, std::string> find_trials(const Catalogue& catalogu
     if (flows) trial = std::move(trial).with_flowing_input();
   }
   return {trials, ""};
+}
+
+const Occurrence* find_occurrence(const Catalogue& catalogue, const Fault& fault) {
+  const auto step = std::ranges::find_if(catalogue.steps,
+                                         [&fault](const Step& one) { return one.fault.stem == fault.stem; });
+  const bool occurs = step != catalogue.steps.end() && fault.nth > 0 && fault.nth <= step->occurrences.size();
+  return occurs ? &step->occurrences[fault.nth - 1] : nullptr;
+}
+
+std::vector<Trial> sibling_trials(const Catalogue& catalogue, const Trial& trial) {
+  const Catalogue& steps = trial.has_flowing_input ? *catalogue.flowing : catalogue;
+  const Fault& first = trial.faults.front();
+  std::vector<Trial> siblings;
+  for (const Step& step : steps.steps) {
+    if (step.fault.stem != first.stem) continue;
+    Group group;
+    for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
+      const Occurrence& one = step.occurrences[nth - 1];
+      if (!one.is_spared && one.purpose == Purpose::work) group.push_back({&step, nth});
+    }
+    std::multiset<std::string> untried;
+    for (const Member& member : classes_of(group, steps, untried)) {
+      if (member.nth == first.nth) continue;
+      Fault& fault = siblings.emplace_back(trial).faults.front();
+      fault = step.at(member.nth);
+      fault.delay_ms = first.delay_ms;
+    }
+  }
+  return siblings;
 }
 
 }  // namespace wt::harness::search

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -18,11 +19,13 @@ struct Occurrence {
   bool locates_input = false;  // It asks where a partition that holds input begins or ends.
   std::uint64_t send = 0;      // See RunEvent.
   bool is_alias = false;       // Reports name this occurrence after another step.
+  bool is_in_place = false;    // See faults::Moment.
   bool is_spared = false;      // A service that --aim leaves out sends this one of a shared request.
   std::vector<std::string> other_names{};
   // follow_paths() fills in the rest.
   bool writes = true;
   std::uint64_t action = 0;  // a hash of what the step does, without its data
+  std::uint64_t place = 0;   // among the steps with that action for one record
   std::uint64_t form = 0;    // It tells the statements with one name apart.
   std::uint64_t number = 0;  // among the occurrences of that form in the work; 0: a poll, or at the start
   std::array<std::uint64_t, 2> paths{};  // hashes of the steps with which the service handles this record
@@ -54,8 +57,9 @@ struct Catalogue {
   std::vector<Trial> outages;             // See outage_stage.h.
   std::map<Kind, std::string> obstacles;  // Why this service does not get a kind of fault.
   bool has_outage_stage = false;          // Only the oracle can tell how long a run with an outage must last.
-  bool can_flow = false;                  // A run without faults has had the usual result with flowing input.
-  bool is_repeatable = false;             // Its runs are a function of their seed and their faults.
+  // The steps with flowing input, if a run without faults has had the usual result with that.
+  std::shared_ptr<const Catalogue> flowing;
+  bool is_repeatable = false;  // Its runs are a function of their seed and their faults.
 };
 
 // One trial for each class: the occurrences that strike the same step in the same situation. The trials begin
@@ -77,6 +81,10 @@ std::vector<Trial> pair_trials(const Catalogue& catalogue);
 // Returns when the first of its faults strikes under the seed of the catalogue, or 0 if that is not known.
 TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial);
 
+// Returns null if a run without faults does not get there.
+const Occurrence* find_occurrence(const Catalogue& catalogue, const Fault& fault);
+// Returns the trial with its first fault at each other class of that step.
+std::vector<Trial> sibling_trials(const Catalogue& catalogue, const Trial& trial);
 // Returns the name of one fault without its number.
 std::string stem_of_name(std::string name);
 // Returns the trials of that name, or else none and the part of the name that is unknown. There are several

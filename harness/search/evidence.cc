@@ -12,6 +12,15 @@
 namespace wt::harness::search {
 namespace {
 
+std::int64_t extent_of(const oracle::Judgement& judgement, const Baseline& baseline,
+                       const oracle::Observation& run) {
+  std::size_t count = judgement.differences.size() + judgement.more_differences;
+  if (baseline.check && run.check)
+    count += oracle::lines_only_in(*baseline.check, *run.check).size() +
+             oracle::lines_only_in(*run.check, *baseline.check).size();
+  return std::max<std::int64_t>(1, static_cast<std::int64_t>(count));
+}
+
 // The differences of a pipeline's later stages follow from those of its first, so one line names them.
 void add_differences(const oracle::Judgement& judgement, const Baseline& baseline, Outcome& outcome) {
   const oracle::Stages stages(baseline.first());
@@ -59,6 +68,10 @@ void add_evidence(const oracle::Judgement& judgement, const Baseline& baseline,
     outcome.verdict.record = judgement.check_lines[0];
   add_timeline(run.history, &baseline, outcome);
   add_differences(judgement, baseline, outcome);
+  // In real time the extent of one bug varies from run to run.
+  if (baseline.time == oracle::TimeKind::simulated)
+    outcome.signature.extent = extent_of(judgement, baseline, run);
+  outcome.signature.recovers = run.unhandled.empty();
   std::ranges::copy(judgement.check_lines, back_inserter(outcome.differences));
   if (!judgement.check_lines.empty() && run.check && run.check->exit_code != 0) {
     for (const std::string& line : failure_excerpt(run.check->errors))

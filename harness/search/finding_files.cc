@@ -71,7 +71,8 @@ void write_run_files(const Job& job, const Played& played, const Baseline* basel
       absl::StrCat("# ", printable(job.trial.name()), ", seed ", job.trial.seed, "\n# ",
                    oracle::verdict_name(outcome.verdict.kind), outcome.verdict.sentence.empty() ? "" : ": ",
                    printable(outcome.verdict.sentence), "\n",
-                   played.history ? log_of(deviation.run) : printable_lines(played.output));
+                   played.history ? log_of(deviation.run) : printable_lines(played.output),
+                   printable_lines(played.stacks));
   if (is_asked_for) {
     write_into_folder(log_path_of(job.trial.name(), settings), log);
     if (played.history) write_into_folder(log_path_of("without faults", settings), log_of(deviation.usual));

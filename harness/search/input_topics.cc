@@ -70,4 +70,13 @@ std::set<std::string> flowing_topics(const Baseline& baseline) {
   return flowing;
 }
 
+std::size_t count_inputs(const Baseline& baseline) {
+  const auto is_work = [](const RunEvent& one) { return one.kind == RunEvent::Kind::call && one.writes; };
+  const auto& events = baseline.first().events;
+  auto count = static_cast<std::size_t>(events ? std::ranges::count_if(*events, is_work) : 0);
+  for (const std::string& topic : flowing_topics(baseline))
+    count = std::max(count, baseline.inputs.at(topic).given);
+  return count;
+}
+
 }  // namespace wt::harness::search

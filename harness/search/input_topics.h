@@ -21,4 +21,8 @@ std::set<std::string> streamed_topics(const Baseline& baseline);
 // service has read to its end before it asks for its other input is a table too.
 std::set<std::string> flowing_topics(const Baseline& baseline);
 
+// Returns the number of records in the largest flowing topic, or of the calls that may write if those are
+// more.
+std::size_t count_inputs(const Baseline& baseline);
+
 }  // namespace wt::harness::search

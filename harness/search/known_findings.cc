@@ -33,8 +33,20 @@ bool depends_on_timing(const std::string& name) {
   return kLater.has(kind_in_name(name)) || name.find(" + ") != std::string::npos;
 }
 
+// The results of 0.6.0 and before do not tell a handover from a restart or a redelivery.
+bool have_same_circumstance(const Outcome& failure, const Outcome& earlier) {
+  const std::vector<std::string> names = absl::StrSplit(earlier.fault, " + ");
+  return failure.circumstance == earlier.circumstance ||
+         (failure.circumstance == Circumstance::handover && earlier.signature.extent == 0 &&
+          faults::kHandovers.has(kind_in_name(names.back())));
+}
+
 // The results of 0.5.0 and before do not list the harms of a run.
 bool has_no_other_harm(const Outcome& failure, const Outcome& earlier) {
+  // Until 0.6.0, only copies tested the recovery, and every failure of that had one verdict.
+  if (earlier.signature.extent == 0 && earlier.verdict.symptom == oracle::Symptom::not_recovered &&
+      !failure.signature.recovers)
+    return true;
   return oracle::have_same_cause(failure.verdict, earlier.verdict) &&
          (earlier.signature.harms.empty() ||
           std::ranges::includes(earlier.signature.harms, failure.signature.harms));
@@ -73,7 +85,7 @@ bool KnownFindings::is_earlier_step(const std::string& name) const {
 
 // A step that is added beside a bug brings new faults, which change the old steps just as the old faults did.
 bool KnownFindings::fails_at_new_place_as(const Outcome& failure, const Outcome& earlier) const {
-  if (failure.circumstance != earlier.circumstance) return false;
+  if (!have_same_circumstance(failure, earlier)) return false;
   const Signature& old = earlier.signature;
   const auto agree = [this](std::vector<std::string> now, const std::vector<std::string>& then) {
     std::erase_if(now, [this](const std::string& name) { return !is_earlier_step(name); });
@@ -90,8 +102,27 @@ bool KnownFindings::fails_at_new_place_as(const Outcome& failure, const Outcome&
          kind_in_name(failure.fault) == kind_in_name(earlier.fault);
 }
 
+// An edit can move the harm between the faults of a finding, so the worst of those is the measure. Each fault
+// of a further list can add its own.
+bool KnownFindings::is_no_worse(const Outcome& failure) const {
+  std::int64_t extent = 0;
+  bool recovers = true;
+  for (const Outcome& earlier : failures_) {
+    if (!has_no_other_harm(failure, earlier)) continue;
+    if (earlier.signature.extent == 0) return true;
+    if (earlier.circumstance != failure.circumstance && earlier.fault != failure.fault && failure.is_required)
+      continue;
+    extent = std::max(extent, earlier.signature.extent);
+    recovers = recovers && earlier.signature.recovers;
+  }
+  const std::int64_t faults = failure.is_required ? 1 : 1 + std::ranges::count(failure.fault, '+');
+  return failure.signature.extent <= faults * extent && (failure.signature.recovers || !recovers);
+}
+
 bool KnownFindings::has(const Outcome& failure) const {
-  std::vector<std::string> names = absl::StrSplit(failure.fault, " + ");
+  if (!is_no_worse(failure)) return false;
+  const std::size_t prefix = failure.fault.starts_with(kFlowingPrefix) ? kFlowingPrefix.size() : 0;
+  std::vector<std::string> names = absl::StrSplit(failure.fault.substr(prefix), " + ");
   names.push_back(failure.fault);
   return std::ranges::any_of(failures_, [&](const Outcome& earlier) {
     const auto is_same_fault = [&](const std::string& name) {
@@ -138,7 +169,10 @@ void KnownFindings::apply_to(Summary& summary, bool is_whole) const {
     const bool stays = std::ranges::any_of(summary.outcomes, [&](const Outcome& one) {
       const VerdictKind kind = one.verdict.kind;
       const bool may_hide_harm = oracle::is_doubt(kind) || !one.verdict.known_defect.empty();
-      return have_same_cause(one, finding.example) ||
+      // A finding that has grown is reported as a new one, but has not gone.
+      const bool has_grown = oracle::have_same_cause(one.verdict, finding.example.verdict) &&
+                             std::ranges::count(finding.faults, one.fault) > 0;
+      return have_same_cause(one, finding.example) || has_grown ||
              (std::ranges::count(finding.faults, one.fault) > 0 && !was_survived(one.fault) &&
               (one.is_known || may_hide_harm || (!oracle::is_failure(kind) && !shows_repair)));
     });

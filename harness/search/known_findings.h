@@ -17,6 +17,7 @@ class KnownFindings {
 
  private:
   bool fails_at_new_place_as(const Outcome& failure, const Outcome& earlier) const;
+  bool is_no_worse(const Outcome& failure) const;
   bool is_earlier_step(const std::string& name) const;
 
   Summary earlier_;

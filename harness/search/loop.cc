@@ -80,7 +80,7 @@ class SearchLoop {
     if (runner.isolation() == Runner::Isolation::none && settings.jobs == 1) return;
     if (runner.isolation() == Runner::Isolation::process_for_each_job) {
       // Only this process has the snapshots of the runs without faults, and one fault needs no other job.
-      if (!settings.only.empty() && sweep_.required() == 1) return;
+      if (!settings.only.empty() && std::min(sweep_.required(), plan.first_sibling()) == 1) return;
       runner.release();
     }
     workers_.emplace([&runner](const json::value& request) { return perform_request(runner, request); },
@@ -142,6 +142,7 @@ class SearchLoop {
       Outcome outcome = *std::move(entry->second.second);
       outcome.fault = job.trial.name();
       outcome.seed = job.trial.seed;
+      outcome.is_required = job.number < plan_.required();
       outcome.is_known = settings_.known && settings_.known->has(outcome);
       is_ended_ = is_ended_ || outcome.ends_search;
       if (sweep_.finish(job, outcome) && !is_ended_ && !outcome.is_known)
@@ -183,8 +184,8 @@ class SearchLoop {
                          describe_untried_paths(state_.catalogue)};
       std::erase(summary.classes, "");
     }
-    if (sweep_.required() < required_at_start_)
-      summary.classes.emplace_back("Pairs of faults were left out where one of the two fails alone.");
+    if (sweep_.required() < required_at_start_ && !plan_.is_chosen())
+      summary.classes.emplace_back(kLeftOutPairs);
     summary.outcomes = sweep_.outcomes();
     summary.findings = sweep_.findings();
     summary.planned = std::ssize(summary.outcomes) + std::ssize(sweep_.untried());

@@ -54,8 +54,8 @@ bool Outage::are_all_partitions_writable() const {
 void Outage::poll(TimeNs now_ns) {
   if (stage_ == Stage::armed && hits() > 0) begin(now_ns);
   if (stage_ != Stage::lasting) return;
-  if (now_ns >= end_ns_ || (faults::row_of(fault_.kind).has(faults::repeats) && has_service_given_up(now_ns)))
-    return end(now_ns);
+  if (faults::row_of(fault_.kind).has(faults::repeats)) follow_retries(now_ns);
+  if (now_ns >= end_ns_) return end(now_ns);
   if (now_ns < next_step_ns_) return;
   if (fault_.kind == Kind::broker_outage) follow_crash(now_ns);
   if (fault_.kind == Kind::rolling_restart) roll_on(now_ns);
@@ -63,7 +63,9 @@ void Outage::poll(TimeNs now_ns) {
 
 void Outage::begin(TimeNs now_ns) {
   stage_ = Stage::lasting;
-  end_ns_ = now_ns + fault_.outage_ns();
+  end_ns_ = usual_end_ns_ =
+      now_ns + (host_.has_deploy() ? faults::Retries::kWithDeploy_ns : fault_.outage_ns());
+  retries_ = faults::Retries(now_ns);
   next_step_ns_ = now_ns;
   exits_ = host_.exits();
   host_.plan_end(end_ns_);
@@ -86,16 +88,18 @@ void Outage::end(TimeNs now_ns) {
   host_.plan_end(now_ns);
 }
 
-// The code behind the last retry has run by then, and the rest of the outage would only cost time.
-bool Outage::has_service_given_up(TimeNs now_ns) {
-  if (const std::uint64_t count = hits(); std::exchange(hits_, count) != count) {
-    last_hit_ns_ = now_ns;
+// Once the service has given up, the code behind its last retry has run, and more would only cost time.
+void Outage::follow_retries(TimeNs now_ns) {
+  if (const std::uint64_t count = hits(); count != hits_) {
+    retries_.note(now_ns, count - std::exchange(hits_, count));
     commits_ = host_.commits();
   }
   const bool has_moved_on = host_.commits() > commits_;
-  return host_.exits() > exits_ ||
-         now_ns - last_hit_ns_ >=
-             (has_moved_on ? kLongestRetryBesideCommits_ns : process::RunLength::kLongestPause_ns);
+  const TimeNs given_up_ns = retries_.given_up_ns(has_moved_on ? kLongestRetryBesideCommits_ns
+                                                               : process::RunLength::kLongestPause_ns);
+  const TimeNs bound_ns = host_.has_deploy() ? usual_end_ns_ : std::max(usual_end_ns_, retries_.bound_ns());
+  end_ns_ = host_.exits() > exits_ ? now_ns : std::min(given_up_ns, bound_ns);
+  host_.plan_end(end_ns_);
 }
 
 // A broker is lost for good only if the cluster and its clients can do without it. A replicated log may need

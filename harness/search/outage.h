@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/faults/retries.h"
 #include "harness/search/names.h"
 #include "harness/search/trial.h"
 #include "harness/session/session.h"
@@ -24,6 +25,8 @@ class OutageHost {
   // These two count from the start of the run.
   virtual std::uint64_t exits() const = 0;
   virtual std::uint64_t commits() const = 0;
+  // The outage then only keeps work in flight, and need not outlast any retries.
+  virtual bool has_deploy() const = 0;
 };
 
 class Outage {
@@ -51,7 +54,7 @@ class Outage {
   bool are_all_partitions_writable() const;
 
   void begin(TimeNs now_ns);
-  bool has_service_given_up(TimeNs now_ns);
+  void follow_retries(TimeNs now_ns);
   void follow_crash(TimeNs now_ns);
   void roll_on(TimeNs now_ns);
 
@@ -61,12 +64,13 @@ class Outage {
   OutageHost& host_;
   Log log_;
   Stage stage_ = Stage::armed;
+  TimeNs usual_end_ns_ = 0;
   TimeNs end_ns_ = 0;
   TimeNs next_step_ns_ = 0;
   // The counts when the rule was last hit.
   std::uint64_t hits_ = 0;
   std::uint64_t commits_ = 0;
-  TimeNs last_hit_ns_ = 0;
+  faults::Retries retries_;
   std::uint64_t exits_ = 0;     // when the outage began
   std::size_t roll_steps_ = 0;  // Each broker has a stop and a start.
   bool has_spared_first_broker_ = false;

@@ -6,7 +6,9 @@
 #include <array>
 
 #include "harness/oracle/oracle.h"
+#include "harness/search/deploys.h"
 #include "harness/search/sites.h"
+#include "harness/search/survey.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -101,6 +103,7 @@ class OutagePlanner {
       : player_(player), settings_(settings), baseline_(baseline), state_(state), usual_(state.catalogue) {}
 
   void plan() {
+    add_deploy_steps(usual_);
     const bool is_left_out = std::ranges::count(settings_.without, kOutageStagePattern) > 0;
     const auto is_unknown = [this](const std::string& name) {
       return find_trials(usual_, name).first.empty();
@@ -129,6 +132,7 @@ class OutagePlanner {
       add_recovery(service, Kind::kill_after, {Role::transaction_end, Role::commit, Role::write});
       add_recovery(service, Kind::evict, {Role::commit, Role::heartbeat});
     }
+    for (Trial& trial : deploy_trials(usual_)) add(std::move(trial));
   }
 
  private:
@@ -142,23 +146,14 @@ class OutagePlanner {
     if (names_.insert(trial.name()).second) usual_.outages.push_back(std::move(trial));
   }
 
-  std::optional<oracle::Observation> survey(Trial trial) {
+  std::optional<Survey> survey(Trial trial) {
     if (settings_.is_interrupted() || settings_.is_time_over()) {
       if (!std::exchange(is_cut_short_, true))
         state_.summary.unseen.emplace_back("The time was over before all faults of a recovery were known.");
       return std::nullopt;
     }
-    trial.seed = settings_.seed;
-    Script script = script_of(std::move(trial), settings_, baseline_.real_ns);
-    baseline_.apply_to(script);
-    script.wants_history = script.is_repeat = true;
-    script.tests_recovery = false;
-    script.run = ++state_.last_run;
-    Played played = player_.play(script);
-    if (!played.history || !played.failure.empty()) return std::nullopt;
-    oracle::generalize_topics(baseline_, *played.history);
-    const oracle::TestResult test{.failed = played.test && played.test->failed()};
-    return oracle::Observation{*std::move(played.history), test, played.check, oracle::Ending::settled};
+    return play_survey(player_, survey_script(std::move(trial), settings_, baseline_, ++state_.last_run),
+                       settings_);
   }
 
   // A batch job, or a service that forms windows by the time of arrival, has never asked for such input.
@@ -166,10 +161,9 @@ class OutagePlanner {
     const std::set<std::string> topics = flowing_topics(baseline_);
     const auto can_flow = [&topics](const WrittenRecord& one) { return topics.contains(one.at.topic); };
     if (!player_.has_input_file() || std::ranges::none_of(baseline_.first().loaded, can_flow)) return;
-    const std::optional<oracle::Observation> run = survey({.has_flowing_input = true});
-    usual_.can_flow = run && oracle::judge(baseline_, *run, {}).verdict.kind == VerdictKind::passed;
-    if (usual_.can_flow) flowing_ = requests_of_run(run->history, baseline_, settings_);
-    if (!usual_.can_flow && !is_cut_short_)
+    std::optional<Survey> run = survey({.has_flowing_input = true});
+    if (run && run->has_usual_result) flowing_ = std::make_shared<Catalogue>(std::move(run->catalogue));
+    if (!flowing_ && !is_cut_short_)
       state_.summary.unseen.emplace_back(
           "No fault strikes while the input flows, because the result differs without faults when the "
           "records "
@@ -205,7 +199,7 @@ class OutagePlanner {
   }
 
   void add_cluster_outages(int service) {
-    const bool flows = flowing_.has_value();
+    const bool flows = flowing_ != nullptr;
     for (const Kind kind : {Kind::cluster_outage, Kind::rolling_restart}) {
       if (const Step* const step = step_of(steps(flows), service, kind, {Role::write, Role::commit}))
         add_at(*step, kind == Kind::cluster_outage ? Place::middle : Place::first, flows);
@@ -243,11 +237,12 @@ class OutagePlanner {
     const Step* const struck = step_of(usual_.steps, service, kind, roles);
     if (struck == nullptr) return;
     const Fault first = fault_at(*struck, Place::middle, usual_);
-    const std::optional<oracle::Observation> run = survey({{first}});
-    if (!run) return;
-    const auto hit = std::ranges::find_if(run->history.requests, &ClientRequest::hit);
-    if (hit == run->history.requests.end()) return;
-    for (Step& step : requests_of_run(run->history, baseline_, settings_).steps) {
+    const std::optional<Survey> after = survey({{first}});
+    if (!after) return;
+    const std::vector<ClientRequest>& requests = after->run.history.requests;
+    const auto hit = std::ranges::find_if(requests, &ClientRequest::hit);
+    if (hit == requests.end()) return;
+    for (const Step& step : after->catalogue.steps) {
       const std::uint64_t nth = first_after(step, hit->time_ns);
       if (service_of(step) != service || nth > step.occurrences.size() || step.fault.site == first.site ||
           !strikes_recovery(step, kind == Kind::kill_after))
@@ -266,7 +261,7 @@ class OutagePlanner {
   const VirtualBaseline& baseline_;
   SearchState& state_;
   Catalogue& usual_;
-  std::optional<Catalogue> flowing_;
+  std::shared_ptr<const Catalogue>& flowing_ = usual_.flowing;
   std::set<std::string> names_;
   bool is_cut_short_ = false;
 };
@@ -287,7 +282,7 @@ void describe_reach(const VirtualBaseline& baseline, Summary& summary) {
         absl::StrCat("No input topic has more than ", counted(records, "record"),
                      ", so no run has a backlog above one poll or one batch. That takes over ", kLargeInput,
                      " with most clients."));
-  if (baseline.recovery.signs.value_or(std::set<Sign>()).empty())
+  if (!baseline.held && baseline.recovery.signs.value_or(std::set<Sign>()).empty())
     summary.unseen.emplace_back(
         "No run proves that the service still works afterwards, because without faults it does not react to "
         "a copy "

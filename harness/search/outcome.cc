@@ -11,8 +11,8 @@ namespace {
 // These are in the order of their enumerations.
 constexpr std::array<std::string_view, 6> kTestEnds = {
     "", "passes", "fails", "timed out", "was stopped early", "was given up"};
-constexpr std::array<std::string_view, 5> kCircumstances = {"", "at-start", "redelivery", "restart",
-                                                            "undisturbed"};
+constexpr std::array<std::string_view, 6> kCircumstances = {"",        "at-start",    "redelivery",
+                                                            "restart", "undisturbed", "handover"};
 
 template <class Enum, std::size_t Size>
 Enum value_named(const std::array<std::string_view, Size>& names, const std::string& name) {
@@ -58,6 +58,9 @@ json::object outcome_to_json(const Outcome& outcome) {
           {"repeated", to_array(outcome.signature.repeated)},
           {"with_other_result", to_array(outcome.signature.with_other_result)},
           {"harms", to_array({outcome.signature.harms.begin(), outcome.signature.harms.end()})},
+          {"extent", outcome.signature.extent},
+          {"recovers", outcome.signature.recovers},
+          {"handover_copies", outcome.has_handover_copies},
           {"known", outcome.is_known}};
 }
 
@@ -88,7 +91,10 @@ Outcome outcome_from_json(const json::value& value) {
       .signature = {texts_at(value, "lacking"),
                     texts_at(value, "repeated"),
                     texts_at(value, "with_other_result"),
-                    {harms.begin(), harms.end()}},
+                    {harms.begin(), harms.end()},
+                    number_at(value, "extent"),
+                    member(value, "recovers") != false},
+      .has_handover_copies = flag_at(value, "handover_copies"),
       .is_known = flag_at(value, "known")};
 }
 

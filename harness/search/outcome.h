@@ -16,7 +16,7 @@ enum class TestEnd : std::uint8_t { none, passed, failed, timed_out, stopped_ear
 std::string test_words(TestEnd end);
 
 // What the faults have done to the service. One verdict in two of these points to two bugs.
-enum class Circumstance : std::uint8_t { unknown, at_start, redelivery, restart, undisturbed };
+enum class Circumstance : std::uint8_t { unknown, at_start, redelivery, restart, undisturbed, handover };
 
 // How the steps of a failure differ from those without faults. See Deviation.
 struct Signature {
@@ -24,6 +24,9 @@ struct Signature {
   std::vector<std::string> repeated{};
   std::vector<std::string> with_other_result{};
   std::set<std::string> harms{};  // the verdict and the topic of each difference
+  // The number of records and lines that differ, and at least 1. The results of 0.6.0 and before have 0.
+  std::int64_t extent = 0;
+  bool recovers = true;  // The service works on later input, or nothing has tested that.
 };
 
 struct Outcome {
@@ -46,6 +49,7 @@ struct Outcome {
   std::string log{};
   std::string input{};
   Signature signature{};
+  bool has_handover_copies = false;
   bool is_known = false;   // An earlier search has had this failure.
   json::object details{};  // They are the front end's own, and no report has them.
   bool ends_search = false;

@@ -39,9 +39,14 @@ std::map<std::string, std::string> families_of(const RunTimeline& timeline) {
   return families;
 }
 
+struct EventForm {
+  std::uint64_t hash = 0;
+  std::optional<std::uint64_t> repeat;  // It is known if the event names one input.
+};
+
 // Returns what tells each event apart from the others with its name: its statement, for a BEGIN and its like
 // the transaction's first statement, and how often the service has made it for the same input before.
-std::vector<std::uint64_t> forms_of(const RunTimeline& timeline) {
+std::vector<EventForm> forms_of(const RunTimeline& timeline) {
   constexpr std::uint64_t kMostRepeats = 3;
   const auto has_object = [](const RunEvent& event) { return event.name.find(' ') != std::string::npos; };
   std::map<std::size_t, std::uint64_t> of_transactions;
@@ -51,13 +56,14 @@ std::vector<std::uint64_t> forms_of(const RunTimeline& timeline) {
   }
   const std::vector<InputSet> inputs = InputTracer(timeline).trace(timeline);
   std::map<std::tuple<std::string, std::uint64_t, InputSet>, std::uint64_t> repeats;
-  std::vector<std::uint64_t> forms;
+  std::vector<EventForm> forms;
   for (const RunEvent& event : timeline) {
     const InputSet& input = inputs[forms.size()];
     const std::uint64_t form = event.form + (has_object(event) ? 0 : of_transactions[event.transaction]);
     const std::uint64_t repeat =
         input.size() == 1 && !event.is_poll ? repeats[{event.service + event.name, form, input}]++ : 0;
-    forms.push_back(mix64(form + std::min(repeat, kMostRepeats)));
+    forms.push_back({mix64(form + std::min(repeat, kMostRepeats)),
+                     input.size() == 1 ? std::optional(repeat) : std::nullopt});
   }
   return forms;
 }
@@ -65,6 +71,7 @@ std::vector<std::uint64_t> forms_of(const RunTimeline& timeline) {
 // One send to a peer, one request to a broker, or a series of writes to files.
 struct Stride {
   const RunEvent* event = nullptr;
+  std::optional<std::uint64_t> repeat{};
   std::uint64_t action = 0;
   std::uint64_t form = 0;
   bool writes = false;
@@ -91,7 +98,7 @@ class PathFinder {
  public:
   PathFinder(const RunTimeline& timeline, TimeNs work_begin_ns) : begin_ns_(work_begin_ns) {
     const std::map<std::string, std::string> families = families_of(timeline);
-    const std::vector<std::uint64_t> forms = forms_of(timeline);
+    const std::vector<EventForm> forms = forms_of(timeline);
     for (std::size_t index = 0; index < timeline.size(); ++index) {
       const RunEvent& event = timeline[index];
       if (event.kind == RunEvent::Kind::call) begin_ns_ = std::min(begin_ns_, event.time_ns);
@@ -127,10 +134,28 @@ class PathFinder {
     step.has_several_forms = counts.size() > 1;
   }
 
+  // Where no text ties a step to its record, each record is taken to have its share of the namesakes.
+  void place(Step& step, std::size_t inputs, TimeNs end_ns) const {
+    std::map<std::uint64_t, std::vector<Occurrence*>> untraced;  // by action
+    for (Occurrence& one : step.occurrences) {
+      const Stride* const stride = stride_of(step.fault, one);
+      if (stride != nullptr && stride->repeat) {
+        one.place = *stride->repeat;
+      } else if (one.time_ns >= begin_ns_ && one.time_ns <= end_ns && one.purpose == faults::Purpose::work &&
+                 !one.is_in_place) {
+        untraced[one.action].push_back(&one);
+      }
+    }
+    for (const auto& [action, all] : untraced) {
+      const std::size_t share = inputs == 0 ? 1 : (all.size() + inputs - 1) / inputs;
+      for (std::size_t index = 0; index < all.size(); ++index) all[index]->place = index % share;
+    }
+  }
+
  private:
   static TimeNs time_of(const Stride& stride) { return stride.event->time_ns; }
 
-  void add(const RunEvent& event, const std::string& family, std::uint64_t form) {
+  void add(const RunEvent& event, const std::string& family, const EventForm& form) {
     std::vector<Stride>& strides = by_service_[event.service];
     const RunEvent* const last = strides.empty() ? nullptr : strides.back().event;
     const bool is_nameless = event.send == 0 && event.kind != RunEvent::Kind::request;
@@ -138,7 +163,7 @@ class PathFinder {
                          (event.send != 0 || is_nameless) &&
                          (last->time_ns >= begin_ns_ || event.time_ns < begin_ns_);
     if (!goes_on) {
-      strides.push_back({&event});
+      strides.push_back({&event, form.repeat});
       parts_[event.service].clear();
     }
     Stride& stride = strides.back();
@@ -149,7 +174,7 @@ class PathFinder {
       action ^= first_writes_[event.transaction];
     if (parts_[event.service].insert(action).second) {
       stride.action += action;
-      stride.form += form;
+      stride.form += form.hash;
     }
     stride.writes = stride.writes || event.writes || event.commits;
     stride.is_final = stride.is_final || event.commits || !event.is_in_transaction;
@@ -181,9 +206,12 @@ class PathFinder {
 
 }  // namespace
 
-void follow_paths(const RunTimeline& timeline, Catalogue& catalogue) {
+void follow_paths(const RunTimeline& timeline, std::size_t inputs, Catalogue& catalogue) {
   const PathFinder finder(timeline, catalogue.work.at(0).begin_ns);
-  for (Step& step : catalogue.steps) finder.describe(step);
+  for (Step& step : catalogue.steps) {
+    finder.describe(step);
+    finder.place(step, inputs, catalogue.work.at(0).end_ns);
+  }
 }
 
 }  // namespace wt::harness::search

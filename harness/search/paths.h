@@ -8,6 +8,7 @@ namespace wt::harness::search {
 
 // Gives each occurrence of the catalogue its step's number, what that step has done, and its path. The
 // timeline is that of the run which has listed the occurrences.
-void follow_paths(const RunTimeline& timeline, Catalogue& catalogue);
+// `inputs` is the number of its records or calls.
+void follow_paths(const RunTimeline& timeline, std::size_t inputs, Catalogue& catalogue);
 
 }  // namespace wt::harness::search

@@ -35,6 +35,15 @@ Status check_aim(const Catalogue& catalogue, const Settings& settings) {
   return ok_status();
 }
 
+// An edit of the service can move a bug to another occurrence of its step.
+void add_siblings(const Catalogue& catalogue, std::vector<Trial>& trials) {
+  for (const Trial& named : std::vector(trials)) {
+    for (Trial& sibling : sibling_trials(catalogue, named)) {
+      if (std::ranges::count(trials, sibling.name(), &Trial::name) == 0) trials.push_back(std::move(sibling));
+    }
+  }
+}
+
 // Client ids may contain the host name, and in real time the number of a middle request may vary.
 std::uint64_t shard_key(const Trial& trial, bool is_repeatable) {
   std::string key = is_repeatable ? trial.name() : std::to_string(trial.cluster);
@@ -86,6 +95,9 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   for (const Step& step : catalogue.steps) {
     if (step.occurrences.empty()) is_left_out({{step.fault}});
   }
+  // Several services can share one list, although a kind does not apply to all of them.
+  for (const faults::KindRow& row : faults::kKinds)
+    is_left_out({{faults::own_fault("a service: " + std::string(row.name))}});
   const bool has_faults = !plan.classes_.empty();
   std::erase_if(plan.classes_, is_left_out);
   std::erase_if(plan.others_, is_left_out);
@@ -97,6 +109,10 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   if (!unmatched.empty())
     return not_found(option + ": no fault begins with '" + *unmatched.begin() + "'", settings);
   if (has_faults && plan.classes_.empty()) return not_found(option + " leaves no fault to try", settings);
+  if (plan.is_chosen_ && settings.tries_other_classes) {
+    plan.first_sibling_ = plan.classes_.size();
+    add_siblings(catalogue, plan.classes_);
+  }
   std::ranges::copy_if(plan.classes_, back_inserter(plan.outages_), &Trial::is_in_outage_stage);
   std::erase_if(plan.classes_, [](const Trial& trial) { return trial.is_in_outage_stage; });
   std::map<Kind, std::vector<std::size_t>> by_kind;

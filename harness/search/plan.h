@@ -17,6 +17,8 @@ class Plan {
   std::size_t size() const noexcept { return size_; }
   // The user has named every trial, so none is left out as superfluous.
   bool is_chosen() const noexcept { return is_chosen_; }
+  // The other classes of the named trials follow from this number on. They are tried only while all pass.
+  std::size_t first_sibling() const noexcept { return first_sibling_; }
   // The classes come first, then the random lists, and then the outage stage.
   bool is_random_list(std::size_t number) const {
     return number >= classes_.size() && number < first_outage();
@@ -41,6 +43,7 @@ class Plan {
   std::vector<Trial> others_;  // The other occurrences and the pairs take turns.
   std::vector<std::vector<std::size_t>> by_kind_;
   bool is_chosen_ = false;
+  std::size_t first_sibling_ = SIZE_MAX;
   std::size_t required_ = 0;
   std::size_t size_ = 0;
   std::uint64_t seed_ = 0;

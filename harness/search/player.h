@@ -14,6 +14,9 @@ namespace wt::harness::search {
 
 struct VirtualBaseline;
 
+// The records from these offsets on arrive only when the faults are over and the services are idle.
+using HeldOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
+
 // All that decides the course of one run.
 struct Script {
   enum class Schedule : std::uint8_t { usual, reversed, paced };
@@ -38,6 +41,12 @@ struct Script {
   process::RealTimeLimit real_time{};
   bool tests_recovery = true;  // A run without faults does so only with `learns_recovery`.
   bool learns_recovery = false;
+  HeldOffsets held{};
+  TimeNs release_ns = 0;    // The held input waits at least until then.
+  bool is_patient = false;  // See RunLength::kPatience_ns. The run ends with the services' stacks.
+  bool is_debugged = false;
+  bool has_single_entries = false;  // No two loaded records share a batch.
+  bool shifts_sequences = false;    // See oracle::SerialIds.
 };
 
 // What a test has done inside the simulation.
@@ -73,7 +82,8 @@ struct Played {
   std::optional<TimeNs> struck_ns{};  // See oracle::FaultFacts.
   json::object details{};             // See Outcome.
   bool ends_search = false;
-  bool has_had_outage = false;
+  DurationNs outage_ns = 0;
+  std::string stacks{};
   std::uint64_t memory_bytes = 0;  // of the processes, if the run lists its steps
   std::set<Sign> signs{};          // of the work on the input that tests the recovery
   std::string unhandled{};         // See oracle::Observation.
@@ -92,6 +102,7 @@ class Player {
   virtual std::optional<CheckOutput> check_without_work(std::size_t /*run*/) { return std::nullopt; }
   // Whether the runs so far have shared a server or a file of the machine.
   virtual bool shares_outside() const { return true; }
+  virtual bool has_postgres() const { return false; }
   virtual void release() = 0;
 };
 

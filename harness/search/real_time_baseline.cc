@@ -333,7 +333,7 @@ std::optional<SearchError> RealTimeRunner::record_input_alone() {
   if (std::optional<SearchError> error = perform_all({run}, false, ends)) return error;
   if (ends[0].how == RunEnd::How::no_command) return host_.object_to(run, ends[0]);
   clusters_ = {file_exists(cluster_folder(run.folder, 1)) ? 1U : 0U};
-  has_failed_unconnected_ = ends[0].exit_code != 0 && clusters_.front() == 0 && !has_clients(run.folder);
+  has_own_cluster_ = clusters_.front() != 0;
   if (ends[0].how != RunEnd::How::exited || ends[0].exit_code != 0 || reads()) clusters_.clear();
   return std::nullopt;
 }

@@ -57,7 +57,8 @@ class RealTimeRunner final : public Runner {
   std::optional<SearchError> record_input();
   // The same for a runner without services. It leaves clusters() empty if the test needs them.
   std::optional<SearchError> record_input_alone();
-  bool has_failed_unconnected() const noexcept { return has_failed_unconnected_; }
+  // Whether the command has started a cluster by itself in that run, as a fixture does.
+  bool has_own_cluster() const noexcept { return has_own_cluster_; }
 
   std::string first_folder() const { return scratch_.folder_of(1); }
   DurationNs usual_duration_ns() const noexcept { return whole_run_ns_; }
@@ -98,7 +99,7 @@ class RealTimeRunner final : public Runner {
   std::size_t runs_ = 0;
   DurationNs usual_ns_ = 0;  // of the test
   DurationNs whole_run_ns_ = 0;
-  bool has_failed_unconnected_ = false;
+  bool has_own_cluster_ = false;
   bool has_told_of_failure_ = false;
   std::vector<std::size_t> clusters_;
   std::vector<Baseline> baselines_;  // by entry of clusters_

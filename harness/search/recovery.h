@@ -1,6 +1,6 @@
-// How a run proves that its services still work. After everything that is compared, each partition of the
-// input gets a copy of its last record, and a front gets one of the test's calls again. The services must
-// then show every sign of work that they show for these in all runs without faults.
+// How a run proves that its services still work where held_input.h cannot. After everything that is compared,
+// each partition of the input gets a copy of its last record, and a front gets one of the test's calls again.
+// The services must then show every sign of work that they show for these in all runs without faults.
 #pragma once
 
 #include <compare>

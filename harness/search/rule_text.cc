@@ -62,7 +62,8 @@ std::string rule_text(const json::value& rule, const std::string& language) {
     text += "." + method_name(method, language) + "(" + argument + ")";
   };
   call("on", literal_of(member(rule, "point")));
-  for (const char* filter : {"api", "command", "topic", "group", "transactional_id", "client_id", "nth"}) {
+  for (const char* filter :
+       {"api", "command", "topic", "group", "transactional_id", "client_id", "nth", "skip"}) {
     if (!member(rule, filter).is_null()) call(filter, literal_of(member(rule, filter)));
   }
   if (flag_at(rule, "restart")) call("restart", "");

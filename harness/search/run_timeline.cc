@@ -142,7 +142,8 @@ class TimelineMaker {
     }
     for (const RunEvent& event : *history_.events) {
       events_.push_back(event);
-      if (event.writes && committed.contains(event.transaction)) events_.back().effects = 1;
+      if (event.writes && !event.is_undone && committed.contains(event.transaction))
+        events_.back().effects = 1;
     }
   }
 
@@ -188,10 +189,11 @@ class TimelineMaker {
     }
     for (const ClusterEvent& event : history_.cluster_events) {
       if (event.who == "cluster" || !noted.contains(event.time_ns))
-        events_.push_back({.kind = RunEvent::Kind::fault,
-                           .time_ns = event.time_ns,
-                           .service = event.who,
-                           .text = event.text});
+        events_.push_back(
+            {.kind = event.time_ns == history_.release_ns ? RunEvent::Kind::note : RunEvent::Kind::fault,
+             .time_ns = event.time_ns,
+             .service = event.who,
+             .text = event.text});
     }
   }
 

@@ -25,6 +25,7 @@ struct Settings {
 
   std::vector<std::string> only;
   std::optional<std::uint64_t> only_number;  // The planned runs count from 1.
+  bool tries_other_classes = false;          // of the faults in `only`, if those pass
   std::vector<std::string> without;
   std::vector<std::string> aimed;  // Only these services get faults, unless there are none.
   bool pairs = false;

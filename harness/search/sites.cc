@@ -178,9 +178,6 @@ std::string obstacle_to(Kind kind, const SiteUse& use, const Baseline& baseline)
   if (kind == Kind::fence && writes && !use.is_transactional) return "the service has no transactions";
   // A Pulsar broker ignores the ACK of a closed consumer, whose client would wait longer than most tests do.
   if (kind == Kind::evict && use.wants_receipt) return "the consumer would only wait for a receipt";
-  if ((kind == Kind::retriable || kind == Kind::error_outage) && use.site.api == "SUBSCRIBE" &&
-      use.is_pulsar_cpp)
-    return "Pulsar's C++ client hangs on it";
   const auto topic = history.replication.find(use.site.topic);
   if (faults::row_of(kind).subject == Subject::replicas && topic == history.replication.end())
     return "the log is not replicated";

@@ -19,6 +19,7 @@ namespace {
 constexpr const char* kIndent = "    ";
 // This does not count the lines to copy.
 constexpr std::size_t kMostFindingLines = 25;
+constexpr const char* kHandoverAdvice = "The promise 'clean_handover: true' forbids that.";
 
 std::string labelled(std::string label, const std::string& text) {
   label.resize(std::max<std::size_t>(label.size() + 2, 10), ' ');
@@ -149,8 +150,8 @@ std::string notes_text(const Summary& summary, bool of_survivals) {
   std::vector<std::pair<const Outcome*, std::int64_t>> notes;
   for (const Outcome& outcome : summary.outcomes) {
     const Verdict& verdict = outcome.verdict;
-    if (verdict.kind == VerdictKind::passed || oracle::is_failure(verdict.kind) ||
-        oracle::is_survival(verdict.kind) != of_survivals)
+    if ((verdict.kind == VerdictKind::passed && verdict.sentence.empty() && verdict.known_defect.empty()) ||
+        oracle::is_failure(verdict.kind) || oracle::is_survival(verdict.kind) != of_survivals)
       continue;
     const bool is_gap = verdict.kind == VerdictKind::missed || verdict.kind == VerdictKind::not_judged;
     if (is_gap && !outcome.is_required) continue;
@@ -173,12 +174,14 @@ std::string notes_text(const Summary& summary, bool of_survivals) {
     text += verdict.known_defect.empty()
                 ? labelled(of_survivals ? "note" : "unknown",
                            oracle::verdict_name(verdict.kind) + ": " + verdict.sentence)
-                : labelled("known", (verdict.topic.empty() ? "The service has stalled." : verdict.sentence) +
+                : labelled("known", (verdict.topic.empty() ? "The client library has stopped its work."
+                                                           : verdict.sentence) +
                                         " This is a known defect: " + verdict.known_defect + ".");
     const std::string example =
         summary.command.empty() ? shell_quoted(first->fault) : only_option(*first, summary);
     text += indented(counted(count, "fault") + ", such as " + example +
                      (first->test == TestEnd::none ? "" : ". The test " + test_words(first->test)) + ".");
+    if (first->has_handover_copies) text += indented(kHandoverAdvice);
     if (oracle::is_doubt(verdict.kind)) text += evidence_text(*first);
     if (verdict.kind == VerdictKind::unexplained)
       text += indented("Accept:   " + acceptance_of(verdict, summary) + ", if this result is right");
@@ -198,6 +201,50 @@ const Finding* counting_finding(const Summary& summary, const Outcome& outcome) 
 
 std::int64_t untried_count(const Summary& summary) {
   return std::max<std::int64_t>(0, summary.planned - std::ssize(summary.outcomes));
+}
+
+std::string conclusion_line(const Summary& summary) {
+  std::set<std::string> found;
+  for (const Finding& finding : summary.findings) {
+    if (counts(finding)) found.insert(oracle::verdict_name(finding.example.verdict.kind));
+  }
+  if (!found.empty()) return labelled("result", "The search fails: " + absl::StrJoin(found, ", ") + ".");
+  if (is_open(conclusion_of(summary))) return labelled("result", "The search is inconclusive.");
+  const auto survived = std::ranges::count_if(
+      summary.outcomes, [](const Outcome& one) { return oracle::is_survival(one.verdict.kind); });
+  return labelled("result",
+                  "The search passes: the service has survived " + counted(survived, "fault") + ".");
+}
+
+// A whole search that passes has one line for each kind of note, and one for all that it has not tested.
+std::string folded_remarks(const Summary& summary) {
+  std::map<std::pair<VerdictKind, bool>, std::vector<const Outcome*>> notes;
+  std::set<std::string> defects;
+  for (const Outcome& one : summary.outcomes) {
+    const VerdictKind kind = one.verdict.kind;
+    if (!one.verdict.sentence.empty() && oracle::is_survival(kind))
+      notes[{kind, one.verdict.symptom == oracle::Symptom::handover_copy}].push_back(&one);
+    if (!one.verdict.known_defect.empty()) defects.insert(one.verdict.known_defect);
+  }
+  std::string text;
+  for (const auto& [kind, all] : notes) {
+    text += labelled(
+        "note", absl::StrCat(oracle::verdict_name(kind.first), ": ", all[0]->verdict.sentence, " ",
+                             counted(std::ssize(all), "fault"), ", such as ", only_option(*all[0], summary),
+                             kind.second ? ". " : ".", kind.second ? kHandoverAdvice : ""));
+  }
+  if (!defects.empty())
+    text += labelled(
+        "known", "The service is not blamed for its client library: " + absl::StrJoin(defects, "; ") + ".");
+  if (untried_count(summary) > 0 && !summary.unseen.empty())
+    text += labelled("unseen", summary.unseen.back());
+  for (const std::string& line : std::span(summary.classes).subspan(1)) {
+    if (line != kLeftOutPairs) text += labelled("classes", line);
+  }
+  return text +
+         labelled("untested",
+                  "--list names " + counted(std::ssize(summary.absent), "group") + " of absent faults and " +
+                      counted(std::ssize(summary.unseen), "unseen situation") + ". --json has every run.");
 }
 
 }  // namespace
@@ -335,8 +382,10 @@ std::string results_text(const Summary& summary) {
   }
   // A finding is the news. The gaps matter once it is repaired.
   const bool has_finding = std::ranges::any_of(summary.findings, counts);
-  const std::string remarks =
-      has_finding ? notes_text(summary, true) + notes_text(summary, false) : remarks_text(summary);
+  const bool is_folded =
+      !summary.classes.empty() && summary.virtual_time && conclusion_of(summary) == Conclusion::passed;
+  std::string remarks = is_folded ? folded_remarks(summary) : remarks_text(summary);
+  if (has_finding) remarks = notes_text(summary, true) + notes_text(summary, false);
   text = has_finding ? remarks + text : text + (text.empty() ? "" : "\n") + remarks;
   for (const auto& [label, lines] :
        {std::pair("known", &summary.known), {"gone", &summary.gone}, {"log", &summary.logs}}) {
@@ -344,7 +393,8 @@ std::string results_text(const Summary& summary) {
   }
   text += doubts_text(summary);
   for (const std::string& path : summary.unwritten) text += "Cannot write '" + printable(path) + "'.\n";
-  return text + "\n" + classes_text(summary) + last_line(summary);
+  if (summary.virtual_time) text.insert(0, "\n" + conclusion_line(summary));
+  return text + (is_folded ? "" : "\n" + classes_text(summary)) + last_line(summary);
 }
 
 std::string junit_text(const Summary& summary) {

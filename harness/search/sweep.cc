@@ -21,7 +21,8 @@ bool is_confirmed_in_real_time(const Finding& finding, std::int64_t repeats) {
 // The other faults of such a list have changed only the circumstance.
 bool fails_alike_alone(const Finding& finding, const Trial& trial, const Outcome& outcome) {
   return trial.faults.size() > 1 && oracle::have_same_cause(finding.example.verdict, outcome.verdict) &&
-         std::ranges::any_of(trial.faults, [&finding](const Fault& fault) {
+         std::ranges::any_of(trial.faults, [&](const Fault& fault) {
+           if (trial.has_deploy()) return std::ranges::count(finding.faults, fault.stem, stem_of_name) > 0;
            return std::ranges::count(finding.faults, fault.name()) > 0;
          });
 }
@@ -30,6 +31,13 @@ bool fails_alike_alone(const Finding& finding, const Trial& trial, const Outcome
 bool is_pair_with_one_of(const Trial& trial, const std::set<std::string>& names) {
   return trial.faults.size() == 2 && trial.faults[0].target.is_service && trial.faults[1].target.is_service &&
          std::ranges::any_of(trial.faults, [&names](const Fault& one) { return names.contains(one.name()); });
+}
+
+// Returns nothing for a trial without a deploy.
+std::string name_with_sigterm(Trial trial) {
+  if (!trial.has_deploy()) return "";
+  trial.faults.back() = faults::process_fault(Kind::sigterm, trial.faults.back().moment);
+  return trial.name();
 }
 
 void remove_files(Outcome& outcome) {
@@ -70,9 +78,21 @@ std::optional<Job> Sweep::next() {
   for (; !stopped_ && next_ < plan_.size(); ++next_) {
     if (!plan_.has(next_)) continue;
     Job job{.trial = plan_.at(next_), .number = next_, .patient = deadline_ == Deadline::present};
+    // A service that exits at the first fault leaves nothing to deploy, which the pair with SIGTERM shows.
+    const std::string stop = plan_.is_chosen() ? "" : name_with_sigterm(job.trial);
+    if (running_.contains(stop)) return std::nullopt;
+    const auto has_missed = [&stop](const Outcome& one) {
+      return one.fault == stop && one.verdict.kind == VerdictKind::missed;
+    };
+    if (!stop.empty() && std::ranges::any_of(outcomes_, has_missed)) {
+      required_ -= untried_.erase(next_);
+      continue;
+    }
+    const bool is_sibling = next_ >= plan_.first_sibling();
+    if (is_sibling && !running_.empty()) return std::nullopt;
     // A pair says nothing new when one of its faults fails alone, so it waits for their outcomes.
     if (!plan_.is_chosen() && is_pair_with_one_of(job.trial, running_)) return std::nullopt;
-    if (plan_.is_chosen() || !is_pair_with_one_of(job.trial, failed_)) {
+    if (plan_.is_chosen() ? !is_sibling || failed_.empty() : !is_pair_with_one_of(job.trial, failed_)) {
       running_.insert(job.trial.name());
       ++next_;
       return job;

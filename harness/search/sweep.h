@@ -26,6 +26,9 @@ struct Finding {
   std::size_t number = 0;  // of the planned run that has shown it
 };
 
+inline constexpr const char* kLeftOutPairs =
+    "Pairs of faults were left out where one of the two fails alone or ends the service.";
+
 struct Job {
   enum class Purpose : std::uint8_t { trial, shrink, repeat };
   Trial trial{};

@@ -80,6 +80,9 @@ std::optional<SearchError> take_test_input(const RealTimeRunner& runner, TestInp
 void describe_test_input(const TestInput& input, const Baseline& baseline, Summary& summary) {
   if (input.path.empty()) return;
   summary.roles.emplace_back("test      It ran once, in real time, and its assertions have seen no fault.");
+  if (input.had_services)
+    summary.warnings.emplace_back(
+        "The services ran once outside the simulation, where their changes were real.");
   if (input.has_own_cluster)
     summary.warnings.emplace_back(
         "The runs get the data of the test's own cluster, but not its options. See --brokers, --log-kind and "

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,7 +24,8 @@ struct Trial {
   std::uint64_t seed = 0;
   bool has_flowing_input = false;  // The loaded records arrive one by one while the services work.
   // The stage comes after all other classes, and a time limit may cut it short without making the result
-  // inconclusive. It has the outages, flowing input, and the faults of the registry and during a recovery.
+  // inconclusive. It has the outages, flowing input, and deploys, and the faults of the registry, of the disk
+  // and during a recovery.
   bool is_in_outage_stage = false;
 
   // The names of its faults, joined by " + ".
@@ -40,6 +42,15 @@ struct Trial {
         fault.delay_ms = faults::kQueueing_ms;
     }
     return std::move(*this);
+  }
+  bool has_deploy() const { return std::ranges::any_of(faults, &Fault::is_deploy); }
+  // A handover needs time, so it comes once more input is waiting. A kill comes after an automatic commit.
+  std::optional<DurationNs> deploy_delay_ns() const {
+    const auto deploy = std::ranges::find_if(faults, &Fault::is_deploy);
+    if (deploy == faults.end()) return std::nullopt;
+    return (deploy->kind == Kind::crash ? faults::kPastAutomaticCommit_ms - faults::kQueueing_ms
+                                        : faults::kQueueing_ms) *
+           kMillisecond_ns;
   }
   bool has(faults::KindSet kinds) const {
     return std::ranges::any_of(faults, [kinds](const Fault& fault) { return kinds.has(fault.kind); });

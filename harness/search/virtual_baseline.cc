@@ -91,6 +91,19 @@ void name_services_without_topics(const std::vector<Step>& steps, std::vector<st
   }
 }
 
+void describe_spared_steps(const History& history, const process::Remarks& remarks, Summary& summary) {
+  if (!remarks.spared_writes.empty())
+    summary.limits.push_back(
+        "These get no faults of their own: " + absl::StrJoin(remarks.spared_writes, ", ") + ".");
+  std::set<std::string> polls;
+  for (const RunEvent& event : *history.events) {
+    if (event.is_poll && event.is_of_service) polls.insert(event.name);
+  }
+  if (!polls.empty())
+    summary.unseen.push_back(
+        "These count as polls, which get only two faults: " + absl::StrJoin(polls, ", ") + ".");
+}
+
 oracle::Observation observation_of(Played& played) {
   return {*std::move(played.history), {}, std::move(played.check), oracle::Ending::settled};
 }
@@ -106,7 +119,7 @@ void add_steps(const Baseline& baseline, std::vector<Step> of_processes, const S
   state.catalogue.is_repeatable = state.summary.virtual_time = true;
   add_request_steps(baseline, settings, "", state);
   std::ranges::move(of_processes, back_inserter(state.catalogue.steps));
-  follow_paths(timeline_of_run(baseline.first(), baseline.roles), state.catalogue);
+  follow_paths(timeline_of_run(baseline.first(), baseline.roles), count_inputs(baseline), state.catalogue);
   describe_gaps(settings, state);
 }
 
@@ -356,6 +369,7 @@ class BaselineMaker {
     if (!summary.unseen.empty())
       summary.unseen.back() += " No run waits for work that is over " +
                                std::to_string(process::RunLength::kLongestPause_ns / kSecond_ns) + " s late.";
+    describe_spared_steps(baseline.first(), first.remarks, summary);
     baseline.state.last_run = runs_;
     baseline.state.compares_nothing = baseline.compares_nothing();
     return std::nullopt;

@@ -1,4 +1,4 @@
-// The runs with faults in virtual time.
+// Brings the runs with faults in virtual time before the oracle, with the further runs that it asks for.
 #include "harness/search/virtual_runner.h"
 
 #include <absl/strings/str_cat.h>
@@ -9,8 +9,8 @@
 #include "harness/search/assessment.h"
 #include "harness/search/call_facts.h"
 #include "harness/search/command_output.h"
-#include "harness/search/finding_files.h"
 #include "harness/search/input_faults.h"
+#include "harness/search/survey.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::search {
@@ -58,6 +58,7 @@ std::optional<TimeNs> struck_time(const Trial& trial, const Played& played) {
 
 oracle::FaultFacts fault_facts_of(const VirtualBaseline* baseline, const Trial& trial, const Played& played) {
   oracle::FaultFacts facts = facts_of(trial, struck_time(trial, played));
+  facts.longest_delay_ns = std::max(facts.longest_delay_ns, played.outage_ns);
   facts.has_unstruck = played.struck.size() < trial.faults.size();
   if (baseline == nullptr || trial.faults.empty()) return facts;
   for (InputChange& change : input_changes(*baseline, trial)) {
@@ -99,48 +100,17 @@ Script script_of(Trial trial, const Settings& settings, DurationNs usual_ns) {
 VirtualRunner::VirtualRunner(Player& player, const Settings& settings,
                              std::shared_ptr<const VirtualBaseline> baseline)
     : player_(player), settings_(settings), baseline_(std::move(baseline)) {
-  if (!baseline_ || settings_.front_end != FrontEnd::command) return;
-  const Catalogue& catalogue = baseline_->state.catalogue;
-  if (baseline_->test) fault_times_ns_.insert(baseline_->test->began_ns);
-  for (const Trial& trial : class_trials(catalogue))
-    fault_times_ns_.insert(first_fault_time(catalogue, trial));
+  if (baseline_ && settings_.front_end == FrontEnd::command) plan_checkpoints();
 }
 
-Outcome VirtualRunner::perform(const Job& job) {
-  // A finding counts only once it is confirmed, so its runs may go on a little beyond the time.
-  constexpr std::chrono::seconds kOvertime(10);
-  Script script =
-      script_of(job.trial, settings_, baseline_ ? std::max<DurationNs>(1, baseline_->real_ns) : 1);
-  script.is_repeat = job.purpose != Job::Purpose::trial;
-  if (script.is_repeat && settings_.time_ns > 0) script.real_time.deadline += kOvertime;
-  // A start without a snapshot would give the threads other turns, so the confirming run makes new snapshots.
-  if (job.is_thorough) player_.release();
-  script.run = job.run;
-  if (baseline_) baseline_->apply_to(script);
-  if (!fault_times_ns_.empty() && !job.is_thorough && job.trial.seed == settings_.seed) {
-    const TimeNs first_ns = first_fault_time(baseline_->state.catalogue, job.trial);
-    script.fault_times_ns.assign(fault_times_ns_.begin(), fault_times_ns_.lower_bound(first_ns));
-    script.fault_times_ns.push_back(first_ns);
-  }
-  if (!settings_.debugger.empty()) {
-    script.fault_times_ns.clear();
-    script.real_time = {};
-  }
-  // Most services are back at work long before the longest backoff is over. Only the others need that wait.
-  const bool is_hasty = script.pace && settings_.front_end == FrontEnd::command && !script.is_repeat &&
-                        settings_.debugger.empty() && !baseline_->has_lasting_state;
-  if (is_hasty) script.pace->awaits_backoff = false;
-  Played played = player_.play(script);
-  Outcome outcome = assess(script, played);
-  if (is_hasty && played.has_had_outage && played.remarks.cut == process::Cut::none &&
-      !oracle::is_survival(outcome.verdict.kind)) {
-    script.pace->awaits_backoff = true;
-    played = player_.play(script);
-    outcome = assess(script, played);
-  }
-  if (scratch_ != nullptr)
-    write_run_files(job, played, script.baseline, settings_, scratch_->folder_of(job.run), outcome);
-  return outcome;
+const std::optional<oracle::SerialIds>& VirtualRunner::serial_ids(std::size_t run) {
+  if (std::exchange(has_shifted_sequences_, true) || !player_.has_postgres() || baseline_->has_lasting_state)
+    return serial_ids_;
+  Script script = survey_script({}, settings_, *baseline_, run);
+  script.shifts_sequences = true;
+  if (const std::optional<Survey> shifted = play_survey(player_, script, settings_))
+    serial_ids_.emplace(*baseline_, shifted->run);
+  return serial_ids_;
 }
 
 Outcome VirtualRunner::assess(const Script& script, Played& played) {
@@ -160,7 +130,10 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
     };
     observe_calls(*baseline, played, facts, fail_calls, run.test, controls);
   }
-  const oracle::Judgement judgement = oracle::decide(baseline, run, facts, controls);
+  oracle::Judgement judgement = oracle::decide(baseline, run, facts, controls);
+  if (is_compared && oracle::SerialIds::may_explain(judgement) && serial_ids(script.run))
+    judgement =
+        serial_ids_->survival(*baseline, run, facts, controls, settings_.overrides).value_or(judgement);
   const VerdictKind kind = judgement.verdict.kind;
   Outcome outcome = is_compared ? outcome_of(judgement, *baseline, run, script.trial, facts, settings_)
                                 : Outcome{.verdict = judgement.verdict};

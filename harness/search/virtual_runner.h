@@ -4,6 +4,8 @@
 #include <variant>
 
 #include "harness/oracle/decision.h"
+#include "harness/oracle/serial_ids.h"
+#include "harness/search/held_input.h"
 #include "harness/search/input_topics.h"
 #include "harness/search/player.h"
 #include "harness/search/run_folder.h"
@@ -20,6 +22,7 @@ struct VirtualBaseline : Baseline {
   std::set<std::string> late_topics;
   std::optional<TestRun> test;  // of the first variant
   process::CallScript calls;
+  std::optional<HeldInput> held;
   RecoveryTest recovery;
   bool has_lasting_state = false;                   // A run cannot be played twice under one number.
   std::vector<oracle::Observation> plain_variants;  // A quick control keeps them for the thorough one.
@@ -67,7 +70,27 @@ class VirtualRunner final : public Runner {
   // Brings a run that the caller has played before the oracle.
   Outcome assess(const Script& script, Played& played);
 
+  // The same, but a stall counts only if it lasts in a patient run, which then replaces `played`.
+  Outcome assess_patiently(Script script, Played& played);
+
  private:
+  struct JudgedRun {
+    Script script;
+    Played played;
+    Outcome outcome;
+  };
+
+  // These are in trial_runs.cc.
+  void plan_checkpoints();
+  Script script_for(const Job& job, bool holds_input) const;
+  JudgedRun play(Script script);
+  JudgedRun play_to_end(const Script& script);
+  void confirm_stall(JudgedRun& run);
+  JudgedRun play_trial(const Job& job);
+  JudgedRun weigh(JudgedRun held, JudgedRun whole);
+  bool pause_is_harmless(const JudgedRun& held);
+
+  const std::optional<oracle::SerialIds>& serial_ids(std::size_t run);
   const VirtualBaseline* with_failed_calls(const VirtualBaseline& whole, const process::CallScript& calls,
                                            bool is_thorough);
   const oracle::Observation* run_without(const VirtualBaseline& baseline, const Script& script,
@@ -76,8 +99,10 @@ class VirtualRunner final : public Runner {
   Player& player_;
   const Settings& settings_;
   const std::shared_ptr<const VirtualBaseline> baseline_;
-  std::set<TimeNs>
-      fault_times_ns_;  // These are the times of the classes, if their runs can share checkpoints.
+  // The times of the classes, if their runs can share checkpoints, by whether they hold input back.
+  std::map<bool, std::set<TimeNs>> fault_times_ns_;
+  std::optional<oracle::SerialIds> serial_ids_;
+  bool has_shifted_sequences_ = false;
   std::map<std::string, std::shared_ptr<const VirtualBaseline>> with_failed_calls_;
   // Only a search that keeps files needs it.
   const std::unique_ptr<const Scratch> scratch_ =

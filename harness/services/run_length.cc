@@ -31,7 +31,7 @@ void RunLength::plan_outage_end(TimeNs now_ns, TimeNs end_ns) {
 }
 
 bool RunLength::awaits_outage(TimeNs now_ns) const {
-  const DurationNs backoff_ns = pace_.value_or(Pace()).awaits_backoff ? outage_end_ns_ - outage_begin_ns_ : 0;
+  const DurationNs backoff_ns = pace_.value_or(Pace()).awaits_backoff ? outage_ns() : 0;
   return has_had_outage() && now_ns < outage_end_ns_ + std::max(backoff_ns, kLongGap_ns);
 }
 

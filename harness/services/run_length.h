@@ -31,6 +31,8 @@ class RunLength {
   // The faults end after so long without an effect. It exceeds the default session.timeout.ms, for which a
   // restarted group member may have to wait.
   static constexpr DurationNs kStuckAfter_ns = 50 * kSecond_ns;
+  // The run that confirms a stall ends only after so long without an effect.
+  static constexpr DurationNs kPatience_ns = 15 * kMinute_ns;
   // Services that are not idle by then never will be, and a test never ends.
   static constexpr DurationNs kLongestWait_ns = 10 * kMinute_ns;
   // So long after the last input, these count as idle: any effect in a search, a write to a file or a peer
@@ -76,6 +78,7 @@ class RunLength {
 
   TimeNs last_activity_ns() const { return last_activity_ns_; }
   TimeNs last_input_ns() const { return last_input_ns_; }
+  DurationNs outage_ns() const { return outage_end_ns_ - outage_begin_ns_; }
   bool has_had_outage() const { return outage_end_ns_ != 0; }
   TimeNs outage_end_ns() const { return outage_end_ns_; }
   // Whether an outage lasts, or a backoff that it has caused.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,16 +24,18 @@ struct RealTimeLimit {
   std::function<bool()> is_interrupted{};
 };
 
-// How explore keeps the machine's files from its processes. A campaign has none, because its function may
-// read what they write. All paths are canonical.
+// How explore keeps the machine's files from its processes. Only an isolated campaign has one, because a
+// function may read what they write. All paths are canonical.
 struct Sandbox {
   std::string search_folder{};  // All runs and jobs of the search share it.
   std::string working_folder{};
   std::vector<std::string> outside_paths{};  // These are really changed.
+  bool is_isolated = false;                  // Not even a log is.
   bool operator==(const Sandbox&) const = default;
 
   std::string logs() const { return search_folder.empty() ? "" : search_folder + "/logs"; }
-  // These two are files of SharedLines.
+  // These three are files of SharedLines.
+  std::string read_logs() const { return search_folder + "/read"; }
   std::string dropped_paths() const { return search_folder + "/dropped"; }
   std::string warnings() const { return search_folder + "/warnings"; }
 };
@@ -65,6 +68,10 @@ struct RunSettings {
   bool loses_hosts = false;
   // Few other runs restart a service at the same times as this one.
   bool has_rare_restarts = false;
+  // So long after the first fault, an instance may stop, join or be killed. Retries then prolong no outage.
+  std::optional<DurationNs> deploy_delay_ns{};
+  // Such runs share only the start of their services with the others.
+  bool holds_input = false;
 };
 
 }  // namespace wt::harness::process

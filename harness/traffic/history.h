@@ -118,6 +118,12 @@ struct FetchAtEnd {
   std::size_t request = 0;
 };
 
+// A thread of a service has waited without a deadline, until librdkafka woke it or for good.
+struct ThreadWait {
+  TimeNs began_ns = 0;
+  TimeNs ended_ns = kNever_ns;
+};
+
 struct ClientProcess {
   std::vector<std::string> arguments;  // as it was started
   std::vector<int> ancestors;          // The parent comes first.
@@ -128,6 +134,8 @@ struct ClientProcess {
   bool replacement = false;    // Wavetank started it in place of another process.
   bool is_supervised = false;  // Its service is started again after a failure, in virtual time.
   bool may_keep_state = true;  // False if its service has changed no file and called no peer.
+  bool has_stopped_cleanly = false;  // It has handled SIGTERM, and ended within its grace period.
+  std::vector<ThreadWait> waits{};
 };
 
 struct ProcessChange {
@@ -192,6 +200,7 @@ struct History {
   bool has_peer = false;            // A server such as a database has run inside the simulation.
   TimeNs end_ns = 0;
   TimeNs work_end_ns = kNever_ns;  // Later requests are those of an idle service.
+  TimeNs release_ns = kNever_ns;   // The input that was held back arrives, after all faults.
   // The Unix times that the clients' own clocks showed at the start and at the end. The reader takes the
   // cluster's, which a runner must replace if its clients have other clocks.
   TimeNs wall_start_ns = 0;
@@ -204,6 +213,13 @@ struct History {
   // Returns kNever_ns if the request is unknown.
   TimeNs time_of_write(const WrittenRecord& record) const {
     return record.write() ? requests[*record.write()].time_ns : kNever_ns;
+  }
+  // Whether an instance has stopped or joined, and none has died.
+  bool has_only_clean_changes() const {
+    return !changes.empty() && std::ranges::all_of(changes, [this](const ProcessChange& one) {
+      return one.kind == ProcessChange::Kind::started ||
+             (processes.contains(one.pid) && processes.at(one.pid).has_stopped_cleanly);
+    });
   }
   bool has_change(ProcessChange::Kind kind) const {
     return std::ranges::find(changes, kind, &ProcessChange::kind) != changes.end();

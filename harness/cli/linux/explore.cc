@@ -230,6 +230,7 @@ launch::ServiceSetup services_of(const ExploreArguments& arguments) {
   setup.preparations = arguments.preparations;
   setup.outside_paths = arguments.outside_paths;
   setup.ports = arguments.ports;
+  setup.is_isolated = arguments.is_isolated;
   setup.options.outside_ports = arguments.outside_ports;
   if (arguments.spin_limit_s > 0) setup.options.spin_limit = std::chrono::seconds(arguments.spin_limit_s);
   if (arguments.memory_limit_mib > 0) setup.options.memory_limit_bytes = arguments.memory_limit_mib << 20;
@@ -250,54 +251,17 @@ ExploreArguments with_test_inside(ExploreArguments arguments) {
   return arguments;
 }
 
-// Leaves the input without a path if the command must run inside the simulation.
-std::optional<SearchError> record_input(const ExploreArguments& arguments, const search::Scratch& scratch,
-                                        search::TestInput& input) {
-  input.path = scratch.path() + "/input.jsonl";
-  launch::CommandHost host(commands_of(arguments, scratch), arguments.settings);
-  std::fputs("Running the command once in real time.\n", stderr);
-  search::RealTimeRunner alone(host, arguments.settings, {});
-  if (std::optional<SearchError> error = alone.record_input_alone()) return error;
-  if (!alone.clusters().empty()) return search::take_test_input(alone, input);
-  // A command that has not used the cluster calls the services, or is misspelt. Prepared files exist only
-  // inside.
-  if (alone.has_failed_unconnected() || !arguments.preparations.empty()) {
-    std::fputs("The command does not pass by itself, and therefore runs as with --test.\n", stderr);
-    input.path.clear();
-    return std::nullopt;
-  }
-  std::fputs(
-      "The command needs the services, so it runs again beside them in real time. That run is not isolated: "
-      "it changes real files and reaches real servers. With --test, the command runs inside the "
-      "simulation.\n",
-      stderr);
-  input.had_services = true;
-  search::RealTimeRunner together(host, arguments.settings, arguments.services);
-  if (std::optional<SearchError> error = together.record_input()) return error;
-  return search::take_test_input(together, input);
-}
+// What has become of the command after -- so far.
+enum class CommandPast : std::uint8_t { untried, gave_no_work, failed_alone };
 
-// `is_second_try`: the command has given the services no work when it ran in real time.
-int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scratch& scratch,
-                            bool is_second_try = false) {
+// Returns nothing if the command has failed alone, and the simulation cannot run it either.
+std::optional<int> search_in_virtual_time(const ExploreArguments& arguments, const search::Scratch& scratch,
+                                          const search::TestInput& input = {},
+                                          CommandPast past = CommandPast::untried) {
   const search::Settings& settings = arguments.settings;
   launch::ServiceSetup setup = services_of(arguments);
-  search::TestInput input;
-  if (arguments.load.empty() && !arguments.command.empty()) {
-    // Outside, the ports of the peers and the chosen ones are those of the user's own servers.
-    const process::ChosenPorts& ports = arguments.ports;
-    if (arguments.postgres || !arguments.peers.empty() || !ports.kafka.empty() || !ports.pulsar.empty() ||
-        !ports.registry.empty()) {
-      std::fputs(
-          "The command runs as with --test, because the peers and ports exist only inside the simulation.\n",
-          stderr);
-      return explore_in_virtual_time(with_test_inside(arguments), scratch);
-    }
-    if (const std::optional<SearchError> error = record_input(arguments, scratch, input))
-      return stop_exploring(*error);
-    if (input.path.empty()) return explore_in_virtual_time(with_test_inside(arguments), scratch);
-    setup.input = {input.path};
-  }
+  if (!input.path.empty()) setup.input = {input.path};
+  setup.test_may_leave = past == CommandPast::failed_alone;
   // The folders of a job that is interrupted go with this one.
   ::setenv("TMPDIR", scratch.path().c_str(), 1);
   std::fputs("Running the services in virtual time, without faults.\n", stderr);
@@ -305,19 +269,22 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   auto measured = search::measure_baseline(player, settings);
   if (const auto* const error = std::get_if<SearchError>(&measured)) {
     for (const std::string& warning : player.new_warnings()) stop_exploring(0, "warning: " + warning);
-    if (is_second_try && error->reason != SearchError::Reason::interrupted)
+    if (past == CommandPast::failed_alone && player.test_needs_machine() && !settings.is_interrupted())
+      return std::nullopt;
+    if (past == CommandPast::gave_no_work && error->reason != SearchError::Reason::interrupted)
       return stop_exploring(kExitNoService, error->message);
     if (error->reason != SearchError::Reason::no_service || input.path.empty() || input.has_own_cluster ||
         !arguments.test.empty())
       return stop_exploring(*error);
     player.release();
     stop_exploring(0, error->message + "\nThe command therefore runs as with --test.");
-    return explore_in_virtual_time(with_test_inside(arguments), scratch, true);
+    return search_in_virtual_time(with_test_inside(arguments), scratch, {}, CommandPast::gave_no_work);
   }
   const std::shared_ptr<search::VirtualBaseline> baseline = std::get<0>(std::move(measured));
   search::describe_test_input(input, *baseline, baseline->state.summary);
   if (!arguments.ready.empty() && !baseline->test && baseline->late_topics.empty())
     baseline->state.summary.warnings.emplace_back("--ready has no effect without --test or --late-input.");
+  search::plan_held_input(player, settings, *baseline);
   search::plan_outage_stage(player, settings, *baseline, baseline->state);
   std::vector<std::vector<std::string>> command_lines;
   command_lines.reserve(arguments.services.size());
@@ -327,7 +294,54 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   return search_and_report(arguments, runner, baseline->state, std::move(command_lines), input.path, &player);
 }
 
+int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scratch& scratch) {
+  if (!arguments.load.empty() || arguments.command.empty())
+    return search_in_virtual_time(arguments, scratch).value();
+  // Outside, the ports of the peers and the chosen ones are those of the user's own servers.
+  const process::ChosenPorts& ports = arguments.ports;
+  if (arguments.is_isolated || arguments.postgres || !arguments.peers.empty() || !ports.kafka.empty() ||
+      !ports.pulsar.empty() || !ports.registry.empty()) {
+    std::fprintf(stderr, "The command runs as with --test, because %s.\n",
+                 arguments.is_isolated ? "the search is isolated"
+                                       : "the peers and ports exist only inside the simulation");
+    return search_in_virtual_time(with_test_inside(arguments), scratch).value();
+  }
+  search::TestInput input;
+  input.path = scratch.path() + "/input.jsonl";
+  const auto search_input_of = [&](const search::RealTimeRunner& runner) {
+    const std::optional<SearchError> error = search::take_test_input(runner, input);
+    return error ? stop_exploring(*error) : search_in_virtual_time(arguments, scratch, input).value();
+  };
+  launch::CommandHost host(commands_of(arguments, scratch), arguments.settings);
+  std::fputs("Running the command once in real time.\n", stderr);
+  search::RealTimeRunner alone(host, arguments.settings, {});
+  if (const std::optional<SearchError> error = alone.record_input_alone()) return stop_exploring(*error);
+  if (!alone.clusters().empty()) return search_input_of(alone);
+  // Prepared files exist only inside.
+  const bool may_leave = arguments.preparations.empty();
+  if (!alone.has_own_cluster() || !may_leave) {
+    std::fputs("The command does not pass by itself, and therefore runs as with --test.\n", stderr);
+    const CommandPast past = may_leave ? CommandPast::failed_alone : CommandPast::untried;
+    if (const std::optional<int> code =
+            search_in_virtual_time(with_test_inside(arguments), scratch, {}, past))
+      return *code;
+  }
+  std::fputs(
+      "The command needs the services, and also its own cluster, the control API or something else that the "
+      "simulation lacks. So it runs again beside them in real time. That run is not isolated: it changes "
+      "real files and reaches real servers. --isolated forbids it.\n",
+      stderr);
+  input.had_services = true;
+  search::RealTimeRunner together(host, arguments.settings, arguments.services);
+  if (const std::optional<SearchError> error = together.record_input()) return stop_exploring(*error);
+  return search_input_of(together);
+}
+
 int explore_in_real_time(const ExploreArguments& arguments, const search::Scratch& scratch) {
+  std::fputs(
+      "A search in real time is not isolated: it changes real files and reaches real servers. See "
+      "--virtual-time.\n",
+      stderr);
   launch::CommandHost host(commands_of(arguments, scratch), arguments.settings);
   search::RealTimeRunner runner(host, arguments.settings, arguments.services);
   search::SearchState state;

@@ -115,7 +115,9 @@ CLI::Option* add_repeatable(CLI::App& app, const char* name, std::vector<std::st
 
 void add_fault_options(CLI::App& app, ExploreArguments& out) {
   app.option_defaults()->group("Faults");
-  auto* only = add_repeatable(app, "--only", out.settings.only, "FAULT", "Try only the fault of this name.");
+  auto* only = add_repeatable(app, "--only", out.settings.only, "FAULT",
+                              "Try only the fault of this name. With --seed in virtual time, as in a Repeat "
+                              "line, its other classes follow if it passes.");
   app.add_flag("--pairs", out.settings.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
   app.add_flag("--every-occurrence", out.settings.every_occurrence,
@@ -269,6 +271,10 @@ std::string canonical_outside_path(const std::string& text) {
 }
 
 void add_machine_options(CLI::App& app, ExploreArguments& out, CLI::Option* virtual_time) {
+  app.add_flag("--isolated", out.is_isolated,
+               "Change no real file and reach no real server: keep logs private, and run --check and the "
+               "command after -- inside the simulation")
+      ->needs(virtual_time);
   add_repeatable(app, "--outside-path", out.outside_paths, "PATH",
                  "Let the processes really change this file or folder, as for coverage data. Changes to all "
                  "others are private to their run.")
@@ -481,6 +487,10 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
     services.erase(services.begin(), services.end() - 1);
     out.warnings.emplace_back("Only the last --service is started. Several need --virtual-time.");
   }
+  out.settings.tries_other_classes =
+      app.count("--seed") > 0 && out.virtual_time && out.settings.debugger.empty();
+  if (out.is_isolated && (!out.outside_ports.empty() || !out.outside_paths.empty()))
+    return wrong_usage("--isolated lets nothing out, so it excludes --outside-port and --outside-path.");
   if (app.count("--seed") > 0 && !out.virtual_time)
     out.serve_options.insert(out.serve_options.end(), {"--seed", std::to_string(out.settings.seed)});
   if (!out.test_name.empty()) out.settings.out += "/" + folder_name(out.test_name);

@@ -96,6 +96,7 @@ void receive_bytes(void* bytes, size_t size) {
 
 static void deliver_signal(const struct ShimSignal* signal) {
   if (signal->pid == kShimCommands) signal_commands(first_process, signal->number);
+  if (signal->pid == kShimStackDumps) request_stack_dumps();
   if (signal->pid == kShimForeground) signal_foreground(signal->number);
   Process* process = signal->pid == 0 ? first_process : find_process(signal->pid);
   if (process != NULL) raise_signal(process, NULL, signal->number, (Origin){.code = SI_USER});
@@ -142,13 +143,14 @@ static bool is_worker(void) {
          me->traits.runtime != runtime_shell;
 }
 
-void announce(enum ShimKind kind, struct ShimActor* body, const struct iovec* parts, long count) {
+int announce(enum ShimKind kind, struct ShimActor* body, const struct iovec* parts, long count) {
   body->worker = is_worker() ? me->pid : 0;
   for (;;) {
     post_parts(kind, body, parts, count);
     const Message response = await_resume();
     die_if_doomed();
-    if (response.header.kind != kShimRetry) return;
+    if (response.header.kind != kShimRetry) return 0;
+    if (response.ShimRetry.error != 0) return response.ShimRetry.error;
     body->attempt = response.ShimRetry.attempt;
     // After a stall this thread goes first, which is the dangerous order.
     if (response.ShimRetry.delay_ns > 0) wait_for(wait_pause, tree->now_ns + response.ShimRetry.delay_ns);

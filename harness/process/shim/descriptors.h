@@ -243,3 +243,11 @@ const char* generated_content(const Location* location);
 long append_entries(Buffer* entries, int descriptor);
 long seek_listing(Object* folder, long position);
 Handler on_getdents;
+
+// --- looks.c ---
+
+enum Look { look_status = 1, look_content, look_entries };
+void note_look(const char* path, enum Look look);
+bool has_looked(const char* path, enum Look look);
+// See ShimChange::is_sought.
+bool is_sought(const char* path);

@@ -1,4 +1,4 @@
-// Files are real. Each change in a service's folder is an effect.
+// Files are real. Each change of a file that outlives the instance is an effect.
 #include <linux/fs.h>
 #include <linux/limits.h>
 #include <sys/file.h>
@@ -11,9 +11,44 @@ enum { kLockRetry_ns = 10 * kMillisecond_ns, kGrowthPerNotice_bytes = 4 << 20 };
 
 // --- effects ---
 
-static void announce_change(enum ShimChangeKind change, const char* name) {
-  announce(kShimChange, &(struct ShimChange){.kind = change}.actor,
-           &(struct iovec){(void*)name, strlen(name)}, 1);
+static int announce_change(struct ShimChange change, const char* name) {
+  return announce(kShimChange, &change.actor, &(struct iovec){(void*)name, strlen(name)}, 1);
+}
+
+static bool is_side_file(const Location* location) {
+  const char* rest = below(location->path, tree->paths.folder);
+  return !is_test() && location->place == place_scratch &&
+         (location->log != 0 || (rest != NULL && after_prefix(rest, "/" WT_SCRATCH_FOLDER "/") != NULL));
+}
+
+// Returns whether the change of the path is an effect.
+static bool announce_path(enum ShimChangeKind kind, int folder, const char* path, int use) {
+  const Location location = visit(folder, path, use);
+  if (location.is_settled || (location.place != place_folder && !is_side_file(&location))) return false;
+  announce_change((struct ShimChange){.kind = kind,
+                                      .is_side_file = is_side_file(&location),
+                                      .is_sought = is_sought(path),
+                                      .is_in_place = kind == change_write},
+                  base_name(path));
+  return true;
+}
+
+// Returns an error, or 0. A buffered stream tries a failed write again when it is closed, and the disk is
+// still full then.
+static int announce_write(const Call* call, Object* file) {
+  const bool is_stream = call->number == SYS_write || call->number == SYS_writev;
+  if (file->failed_bytes == call->a[2].n && tree->now_ns - file->failed_ns < kMillisecond_ns) return ENOSPC;
+  char name[kName_bytes];
+  const int error = announce_change((struct ShimChange){.kind = change_write,
+                                                        .is_side_file = file->is_side_file,
+                                                        .is_sought = file->is_sought,
+                                                        .is_in_place = !is_stream},
+                                    join_text(name, sizeof name, file->name, ""));
+  if (error != 0) {
+    file->failed_ns = tree->now_ns;
+    file->failed_bytes = call->a[2].n;
+  }
+  return error;
 }
 
 static void conclude_change(void) {
@@ -113,8 +148,7 @@ long call_with_paths(Call* call, const Paths* paths, Handler* handler) {
   if (is_vain_chmod(call, first_folder, first)) return 0;
   const char *first_path = first->p, *path = last->p;
   const int use = use_of(call, paths, false);
-  const bool is_effect = paths->change >= 0 && visit(last_folder, path, use).place == place_folder;
-  if (is_effect) announce_change(paths->change, base_name(path));
+  const bool is_effect = paths->change >= 0 && announce_path(paths->change, last_folder, path, use);
   const Location source = visit(first_folder, first_path, last == first ? use : use_of(call, paths, true));
   const Location target = last == first ? source : visit(last_folder, path, use);
   first->p = (void*)source.path;
@@ -230,7 +264,7 @@ static int use_of_opening(const char* path, int flags) {
       is_same_text(path, "/dev/null"))
     return use;
   const bool is_log = (flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == (O_WRONLY | O_APPEND) && path[0] == '/' &&
-                      is_value_of_variable(path);
+                      is_value_of_variable(path) && !has_looked(path, look_content);
   return use | use_change | (is_log ? use_log : 0) | ((flags & O_CREAT) != 0 ? use_creation : 0) |
          ((flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL) ? use_new_entry : 0);
 }
@@ -256,6 +290,8 @@ long on_open(Call* call) {
   if (special != -ENODEV) return special;
   const int use = use_of_opening(path, flags);
   const bool writes = (use & use_change) != 0;
+  if ((flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_EXCL)) == 0)
+    note_look(path, (flags & O_DIRECTORY) != 0 ? look_entries : look_content);
   if (writes || location.place >= place_scratch) become_instance();
   location = (flags & O_TMPFILE) == O_TMPFILE ? locate_nameless_file(folder, path)
                                               : overlay(locate(folder, path), folder, use);
@@ -266,10 +302,12 @@ long on_open(Call* call) {
   a[0].p = (void*)location.path;
   const long descriptor =
       adopt_file(require_space(pass(call), location.place), location.place, name_of_file(&location, path));
+  if (descriptor >= 0 && !writes && location.log != 0) POST(ShimReadCopy, location.log);
   if (descriptor < 0 || !writes) return descriptor;
+  object_of((int)descriptor)->is_side_file = is_side_file(&location);
+  object_of((int)descriptor)->is_sought = is_sought(path);
   object_of((int)descriptor)->is_written = true;
   object_of((int)descriptor)->value = location.log;
-  if (location.log != 0 && !exists) POST(ShimAppend, location.log);
   if (!exists || (flags & O_TRUNC) != 0)
     report_file_event((int)descriptor, "", exists ? IN_MODIFY : IN_CREATE);
   if (location.place == place_outside && (!exists || !S_ISCHR(status.st_mode)))
@@ -314,12 +352,13 @@ static void forward_to_log(const Call* call, uint64_t log, long size) {
 
 long on_file_write(Call* call) {
   const int descriptor = call->a[0].i;
-  const Object* file = object_of(descriptor);
+  Object* file = object_of(descriptor);
   if (file == NULL) return -EBADF;
   if (file->kind > kind_entropy) return call->number == SYS_ftruncate ? -EINVAL : -ESPIPE;
   const enum Place place = file->place;
-  char name[kName_bytes];
-  if (place == place_folder) announce_change(change_write, join_text(name, sizeof name, file->name, ""));
+  const bool is_effect = place == place_folder || file->is_side_file;
+  const int error = is_effect ? announce_write(call, file) : 0;
+  if (error != 0) return -error;
   if (call->number == SYS_fallocate && call->a[1].i == 0 && tree->is_instance)
     note_growth(descriptor, 0, larger(0, call->a[3].n));
   const long result = require_space(pass(call), place);
@@ -327,9 +366,10 @@ long on_file_write(Call* call) {
   if (result >= 0 && file->is_written) report_file_event(descriptor, "", IN_MODIFY);
   if (result >= 0 && has_virtual_times(place)) stamp_file(descriptor, NULL, false);
   if (tree->is_instance && !is_same_text(file->name, "null")) note_growth(descriptor, result, 0);
-  if (place != place_folder) return result;
+  if (!is_effect) return result;
   // A database may write uninitialised padding with pwrite, so only its sizes are compared between runs.
-  for (long i = 0; call->number == SYS_write && i < result; ++i) trace(((const char*)call->a[1].p)[i]);
+  for (long i = 0; place == place_folder && call->number == SYS_write && i < result; ++i)
+    trace(((const char*)call->a[1].p)[i]);
   trace(result);
   conclude_change();
   return result;

@@ -252,6 +252,10 @@ static bool is_log(const Walk* walk, int use) {
          (REAL(lstat, in_run(WT_OVERLAY_CLAIMS, walk->path), &claim) == 0 && claim.st_size > 0);
 }
 
+static uint64_t log_key_of(const Walk* walk) {
+  return hash_of_text(walk->path) | 1;
+}
+
 static Location claim(Walk* walk, int use) {
   const bool is_new = walk->layer != layer_copy;
   const mode_t mode = walk->error == 0 ? walk->status.st_mode : 0;
@@ -260,8 +264,7 @@ static Location claim(Walk* walk, int use) {
   if (S_ISCHR(mode) || S_ISBLK(mode)) return change_device(walk, use);
   struct ShimClaim request = {
       (use & use_move) != 0 ? depth_whole : ((use & use_entry) != 0 ? depth_if_empty : depth_alone),
-      (int16_t)((use & use_hard_link) != 0), (int16_t)!is_new,
-      is_log(walk, use) ? hash_of_text(walk->path) | 1 : 0};
+      (int16_t)((use & use_hard_link) != 0), (int16_t)!is_new, is_log(walk, use) ? log_key_of(walk) : 0};
   if (is_new || request.log != 0) {
     post_text(kShimClaim, &request, walk->path);
     await_resume();
@@ -288,8 +291,11 @@ static Location end_of(Walk* walk, int use) {
   if (changes) return claim(walk, use);
   if (walk->error != 0) return settled(walk->error);
   if (walk->layer == layer_copy ||
-      (walk->layer == layer_merged && (use & use_attributes) != 0 && is_own(&walk->status)))
-    return found(in_run(WT_OVERLAY_COPIES, walk->path), walk->ending, place_folder);
+      (walk->layer == layer_merged && (use & use_attributes) != 0 && is_own(&walk->status))) {
+    Location location = found(in_run(WT_OVERLAY_COPIES, walk->path), walk->ending, place_folder);
+    location.log = log_key_of(walk);
+    return location;
+  }
   const bool has_other_names = S_ISREG(walk->status.st_mode) && walk->status.st_nlink > 1;
   const char* copy = has_other_names && walk->has_claims ? copy_of_inode(&walk->status) : NULL;
   return copy != NULL ? found(copy, walk->ending, place_folder)

@@ -155,6 +155,7 @@ static bool is_vain_creation(int folder, const char* path, int use) {
 }
 
 Location visit(int folder, const char* path, int use) {
+  if ((use & use_change) == 0 && path[0] != 0) note_look(path, look_status);
   if (!tree->is_instance && is_vain_creation(folder, path, use)) return settled(-EEXIST);
   if (!tree->is_instance &&
       ((use & use_change) != 0 || (locate(folder, path).place >= place_scratch && !is_harmless_look(path))))

@@ -61,6 +61,7 @@ static void end_turn(int64_t due_ns) {
   const struct ShimSetup* setup = &tree->setup;
   if (tree->is_instance) {
     report_work();
+    report_blocked_threads();
     if (!run_ahead(due_ns))
       ASK(ShimIdle, due_ns == kNever_ns ? kNever_ns : due_ns + setup->boot_ns, tree->trace);
   } else if (due_ns < setup->now_ns + setup->warm_up_ns - setup->boot_ns) {

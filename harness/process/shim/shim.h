@@ -38,7 +38,8 @@ Message await_resume(void);
 #define ASK(Body, ...) (POST(Body, __VA_ARGS__), await_resume())
 // Returns when the supervisor lets the effect happen. Other threads may have run by then. The body begins
 // with its actor.
-void announce(enum ShimKind kind, struct ShimActor* body, const struct iovec* parts, long count);
+// Returns ShimRetry::error.
+int announce(enum ShimKind kind, struct ShimActor* body, const struct iovec* parts, long count);
 // Moves the clock to that time without a word to the supervisor, or returns false if it lies beyond the
 // horizon.
 bool run_ahead(int64_t time_ns);
@@ -340,3 +341,11 @@ void on_system_call(int signal, siginfo_t* info, void* context);
 
 void allow_shortcuts(void);
 void add_shortcut(const Call* call);
+
+// --- waits.c ---
+
+// The first two enclose a wait at a futex without a deadline.
+void begin_blocking(void);
+void end_blocking(void);
+void report_blocked_threads(void);
+void request_stack_dumps(void);

@@ -59,6 +59,7 @@ static long release_waiters(const int* futex, int most, int bits, const int* tar
     Thread* thread = tree->threads[(first + i) % tree->thread_count];
     if (!awaits_futex(thread, futex, bits)) continue;
     thread->futex = target;
+    thread->is_woken_by_client = self->is_of_client;
     if (target == NULL) wake(thread, 0);
     ++count;
   }
@@ -72,7 +73,9 @@ static long await_futex(const Argument* a, int bits, int64_t deadline_ns) {
   self->futex_bits = bits;
   self->futex_is_shared = (a[1].i & FUTEX_PRIVATE_FLAG) == 0;
   const int64_t began_ns = tree->now_ns;
+  if (deadline_ns == kNever_ns) begin_blocking();
   const long result = wait_for(wait_futex, deadline_ns);
+  if (deadline_ns == kNever_ns) end_blocking();
   if (result == -ETIMEDOUT && is_test() && me->traits.runtime == runtime_python)
     note_python_timeout(deadline_ns - began_ns);
   return result == -EINTR && deadline_ns == kNever_ns ? -kRestartable : result;

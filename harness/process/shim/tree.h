@@ -92,7 +92,10 @@ typedef struct Object {
   uint32_t address, peer_address;
   Options options;
   enum Place place;
-  bool is_written;                                 // The file is open for writing.
+  bool is_written;               // The file is open for writing.
+  bool is_side_file, is_sought;  // See ShimChange.
+  int64_t failed_ns;             // A write of so many bytes has found the disk full at this time.
+  long failed_bytes;
   char name[kName_bytes], peer_name[kName_bytes];  // An abstract socket's name begins with an @.
 } Object;
 
@@ -175,7 +178,9 @@ typedef struct Thread {
   int effort, clock_effort, lock_effort, vain_effort;  // See spend().
   int64_t spun_ns;  // The time since the thread last waited or made progress.
   int64_t cpu_ns;
-  int64_t ticked_ns;  // See slack_of_tick_ms().
+  int64_t ticked_ns;         // See slack_of_tick_ms().
+  int64_t blocked_since_ns;  // See ShimWait. It is 0 unless the thread waits in that way.
+  bool is_reported_blocked, is_woken_by_client;
   int held_locks;
   bool was_woken, is_of_client, awaits_preemption;
   bool has_result;  // A shortcut has made the call, which the next trap only finishes.
@@ -270,6 +275,7 @@ typedef struct {
   char outgoing[1 << 14], incoming[1 << 14];
 
   TestState test;
+  uint64_t looks[2048];  // See looks.c.
 
   Buffer exec_text, exec_words;  // The next program frees them.
   long heap_bytes;

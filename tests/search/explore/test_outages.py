@@ -31,6 +31,9 @@ class Search(unittest.TestCase):
         self.folder = Path(folder.name)
         self.load(partitions=1)
 
+    def command(self, habit):
+        return command(habit)
+
     def load(self, partitions):
         (self.folder / "orders.jsonl").write_text("".join(
             json.dumps({"topic": "orders", "partition": number % partitions, "key": f"k{number % partitions}",
@@ -38,7 +41,8 @@ class Search(unittest.TestCase):
 
     def explore(self, habit, *words, code=0, loads=True):
         done = subprocess.run([PROGRAM, "explore", "--virtual-time", "--topic", "invoices", "--repeats", "1",
-                               "--service", command(habit), *(["--load", "orders.jsonl"] if loads else []), *words],
+                               "--service", self.command(habit),
+                               *(["--load", "orders.jsonl"] if loads else []), *words],
                               cwd=self.folder, capture_output=True, text=True, timeout=900)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stderr if code == 2 else done.stdout
@@ -125,11 +129,17 @@ class Outages(Search):
 class Recovery(Search):
     def test_a_living_service_must_handle_one_more_record(self):
         self.assertEqual(self.verdicts("crashes", [IDLE_EVICTION]), ["passed"])
-        for habit in ("deaf", "mute"):
-            [run] = self.runs(habit, [IDLE_EVICTION], code=6)
-            self.assertIn("when more input arrives, nothing is written to invoices", run["message"])
-            self.assertIn("gets a copy of its last record", (self.folder / "found/stuck.log").read_text())
+        for habit, verdict, code in ("deaf", "stuck", 6), ("mute", "lost", 5):
+            [run] = self.runs(habit, [IDLE_EVICTION], code=code)
+            self.assertIn("invoices lacks 'order 3'", run["message"])
+            self.assertIn("were held back arrive", (self.folder / f"found/{verdict}.log").read_text())
         self.assertEqual(self.verdicts("deaf", [IDLE_EVICTION], "--allow", "stuck"), ["allowed"])
+
+    def test_a_single_record_is_copied(self):
+        (self.folder / "orders.jsonl").write_text('{"topic": "orders", "value": "tea"}')
+        report = self.explore("mute", "--only", IDLE_EVICTION, code=6)
+        self.assertIn("Runs end with copies", report)
+        self.assertIn("when more input arrives, nothing is written to invoices", report)
 
     def test_a_thread_that_dies_of_a_failed_commit_is_no_defect_of_the_client(self):
         self.assertEqual(self.verdicts("worker", [f"outage: retriable error to {COMMIT} #2"], code=6), ["stuck"])
@@ -211,7 +221,7 @@ class Jobs(Search):
         self.assertEqual((done.returncode, done.stderr.count("differ in --aim")), (4, 1))
 
 
-if __name__ == "__main__":
+def main():
     try:
         CLIENT.prepare("explore_outages")
     except clients.CannotBeHad as reason:
@@ -220,3 +230,7 @@ if __name__ == "__main__":
     if platform.machine() != "x86_64":
         sys.exit(77)
     unittest.main()
+
+
+if __name__ == "__main__":
+    main()

@@ -166,12 +166,13 @@ class Postgres(Shop):
                          {("lost", "systems.shop: crash after COMMIT to port 5432 #1"),
                           ("lost", "systems.shop: lost connection after COMMIT to port 5432 #1")})
 
-    def test_a_gap_in_serial_numbers_comes_with_the_promise_that_accepts_it(self):
+    def test_a_gap_in_serial_numbers_is_no_finding(self):
         words = ["--prepare", "psql -Xc 'CREATE SEQUENCE numbers'",
                  "--only=systems.shop: lost connection before COMMIT to port 5432 #1"]
-        promise = 'promise { topic: "output" id: "value.id" }'
-        self.assertIn(f"gap after a rollback, add --promise '{promise}'", self.shop("serial", *words, code=5))
-        self.shop("serial", *words, "--promise", promise, code=0)
+        words += ["--prepare", "psql -Xc 'ALTER TABLE orders ADD id serial'",
+                  "--check", "psql -XAtc 'SELECT id, item FROM orders'"]
+        self.assertIn("numbers from the database's sequences", self.shop("serial", *words, code=0))
+        self.assertIn("LOST", self.shop("hopeful", *words, code=5))
 
     def test_a_test_that_a_fault_has_reached_or_outlasted_is_no_finding(self):
         look = "psql -XAt -c 'SELECT pg_sleep(9)' -c 'SELECT 1 / (1 - count(*)) FROM outbox' -v ON_ERROR_STOP=1"

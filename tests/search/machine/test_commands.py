@@ -74,10 +74,12 @@ class Isolation(Machine):
                      "--", "sh", "-c", f"{caller(self.port)} && {FEED}", code=5)
         self.assertRaises(BlockingIOError, self.server.accept)
 
-    def test_only_a_command_that_needs_the_service_lets_it_out(self):
+    def test_only_a_command_that_the_simulation_cannot_run_lets_the_service_out(self):
         self.input = []
         reader = python("-c", "import os, rdkafka; rdkafka.Consumer('test', 'output').receive(); os._exit(0)")
-        for command, needs in (FEED, False), (f"{FEED}; {reader}", True):
+        controller = f"{FEED}; {reader}; {PROGRAM} dump"
+        self.explore("--isolated", "--service", counter("total"), KILL, "--", "sh", "-c", controller, code=4)
+        for command, needs in (FEED, False), (f"{FEED}; {reader}", False), (controller, True):
             report = self.explore("--service", counter("total"), KILL, "--", "sh", "-c", command, code=5)
             self.assertEqual(("not isolated" in report, (self.work / "total").exists()), (needs, needs))
 
@@ -88,6 +90,11 @@ class Isolation(Machine):
                                   first + ' && touch checked && cat "$WAVETANK_RUN_DIR/total"', code=5)
             self.assertEqual(bool(re.search("check runs outside.*not isolated", report)), first != "true")
             self.assertEqual((self.work / "checked").exists(), first != "true")
+
+    def test_an_isolated_check_reaches_no_server(self):
+        self.explore("--isolated", "--service", counter("total"), KILL, "--check", caller(self.port), code=4)
+        self.assertRaises(BlockingIOError, self.server.accept)
+        self.assertIn("excludes", self.explore("--isolated", "--service=true", f"--outside-port={self.port}", code=2))
 
     def test_private_files_elsewhere_keep_only_a_check_inside_that_works_there(self):
         total = self.root / "total"
@@ -102,6 +109,8 @@ class Isolation(Machine):
         self.input = []
         service = ["--service", "touch started; " + counter("total"), KILL]
         self.assertIn("feeed.py", self.explore(*service, "--", *shlex.split(python("feeed.py")), code=4))
+        self.explore("--service", caller(self.port) + "; " + service[1], "--", "sh", "-c", f"{FEED}; tpyo; false",
+                     code=4)
         self.explore(*service, "--prepare=touch schema", "--", "sh", "-c", f"{FEED}; test -e schema", code=5)
         self.assertEqual(list(self.work.iterdir()), [])
 

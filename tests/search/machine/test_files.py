@@ -59,7 +59,7 @@ class Files(Machine):
             self.assertIn(f"The changes to '{path}' were private", report)
             self.assertFalse(path.exists())
 
-    def test_a_log_gets_the_lines_of_all_runs_and_no_run_sees_them(self):
+    def test_a_log_gets_the_lines_of_all_runs_and_a_file_that_is_read_gets_none(self):
         old, new = self.root / "old", self.root / "logs/new"
         old.write_text("mine")
         self.environment.update(OLD=str(old), NEW=str(new))
@@ -68,7 +68,7 @@ class Files(Machine):
         lines = new.read_text().splitlines()
         self.assertGreater(len(lines), 3)
         self.assertEqual(set(lines), {"mine 0"})
-        self.assertRegex(old.read_text(), "^minex{8,}$")
+        self.assertEqual(old.read_text(), "mine")
 
     def test_only_a_move_copies_a_folder_and_too_large_a_copy_is_refused(self):
         (self.work / "data").mkdir()

@@ -291,6 +291,16 @@ TEST_CASE("a run that does not repeat says where it differs") {
   CHECK_THAT(outside.result.report(), Contains(scratch_file() + "', which is outside its folder"));
 }
 
+TEST_CASE("an isolated campaign changes no real file, and has no outside port") {
+  sim::Campaign campaign = small_campaign();
+  campaign.isolated = true;
+  CHECK(output_of(Once({"sh", "-c", "echo x >> $0; cat $0", scratch_file()}, {}, campaign)) == "x\n");
+  CHECK(take_scratch_file().empty());
+  sim::ProcessOptions options;
+  options.outside_ports = {7000};
+  check_failure(Once({"true"}, options, campaign).result, "process.start", "isolated");
+}
+
 TEST_CASE("a later failure of the same check is played again too") {
   const auto program = [](sim::Run& run) {
     const bool first = run.fault("first");

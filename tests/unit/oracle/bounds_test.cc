@@ -47,7 +47,11 @@ TEST_CASE("A member may go back behind its commit only to a checkpoint") {
   const bool resets = GENERATE(false, true);
   const std::string checkpoint = GENERATE("none", "ahead", "written");
   Script run = billed();
-  const RunEvent write{.kind = RunEvent::Kind::file, .time_ns = run.history.end_ns, .service = "billing.py"};
+  const RunEvent write{.kind = RunEvent::Kind::file,
+                       .time_ns = run.history.end_ns,
+                       .service = "billing.py",
+                       .writes = true,
+                       .is_sought = true};
   run.history.events = std::make_shared<std::vector<RunEvent>>(checkpoint == "none" ? 0 : 1, write);
   const Baseline baseline = test::baseline_of(run.history);
   if (checkpoint == "ahead") run.history.events.reset();

@@ -258,19 +258,19 @@ TEST_CASE("a stall of librdkafka is recognised for each consumer, and only with 
     send(4, "OffsetCommit", "orders", "billing");
     CHECK(defect().empty());
   }
-  SECTION("unless the same process prints the error of its commit") {
-    send(1, "OffsetCommit", "orders", "billing").hit = true;
-    run.history.processes[kService].arguments = {"billing"};
-    const auto defect_after = [&](const char* service, int instance, const char* line) {
-      run.history.events = std::make_shared<std::vector<RunEvent>>(
-          1, RunEvent{RunEvent::Kind::output, kNever_ns, service, instance, true, "", line});
+  SECTION("in virtual time, only while a thread waits in the commit") {
+    ClientRequest& commit = send(1, "OffsetCommit", "orders", "billing");
+    commit.hit = true;
+    const TimeNs call_ns = commit.time_ns - kMillisecond_ns;
+    run.history.events = std::make_shared<std::vector<RunEvent>>();
+    const auto defect_with = [&](std::vector<traffic::ThreadWait> waits) {
+      run.history.processes[kService].waits = std::move(waits);
       return defect();
     };
-    const int instance = kService % traffic::kPidsPerService;
-    CHECK(defect_after("billing", instance, "NOT_COORDINATOR").empty());
-    CHECK_FALSE(defect_after("billing", instance, "%4|COMMITFAIL|Not coordinator").empty());
-    CHECK_FALSE(defect_after("billing", instance + 1, "NOT_COORDINATOR").empty());
-    CHECK_FALSE(defect_after("audit", instance, "NOT_COORDINATOR").empty());
+    CHECK_FALSE(defect_with({{call_ns}}).empty());
+    CHECK(defect_with({}).empty());
+    CHECK(defect_with({{call_ns - kMinute_ns}, {call_ns + kSecond_ns}}).empty());
+    CHECK(defect_with({{call_ns}, {call_ns, call_ns + kSecond_ns}}).empty());
   }
   SECTION("while it sends offsets to a transaction") {
     run.faults = {.count = 1, .fails_broker = true};

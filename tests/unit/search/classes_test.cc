@@ -118,6 +118,8 @@ TEST_CASE("An exclusion may name a fault that has no class") {
   life.live(5, 2);
   Settings settings;
   settings.without = {"zombie"};
+  CHECK(Plan::make(life.catalogue, settings).ok());
+  settings.without = {"zombie at ACK"};
   CHECK_FALSE(Plan::make(life.catalogue, settings).ok());
   life.catalogue.steps.push_back({faults::request_fault(Kind::zombie, {"ACK"})});
   CHECK(Plan::make(life.catalogue, settings).ok());

@@ -26,6 +26,27 @@ TEST_CASE("a finding is gone although its repair leaves one of its faults nothin
   CHECK(loss_is_gone(search_with(VerdictKind::redelivered, VerdictKind::missed), true));
 }
 
+TEST_CASE("a known failure keeps its extent, its recovery and its circumstance") {
+  Summary earlier = search_with(VerdictKind::lost, VerdictKind::passed);
+  Outcome& loss = earlier.outcomes[0];
+  loss.circumstance = Circumstance::restart;
+  loss.signature = {.lacking = {"Produce invoices"}, .extent = 2};
+  Outcome larger = loss;
+  larger.signature.extent = 3;
+  Outcome lasting = loss;
+  lasting.signature.recovers = false;
+  Outcome at_stop = loss;
+  at_stop.fault = "billing: SIGTERM after Produce #1";
+  at_stop.circumstance = Circumstance::handover;
+  CHECK(KnownFindings(earlier).has(loss));
+  for (const Outcome& worse : {larger, lasting, at_stop}) CHECK_FALSE(KnownFindings(earlier).has(worse));
+  // A result of 0.6.0 has neither the extent nor the recovery.
+  loss.signature.extent = 0;
+  CHECK(KnownFindings(earlier).has(larger));
+  CHECK(KnownFindings(earlier).has(lasting));
+  CHECK_FALSE(KnownFindings(earlier).has(at_stop));
+}
+
 TEST_CASE("a finding that is gone says how many of its faults were not judged") {
   const auto gone_after = [](VerdictKind second) {
     Summary later = search_with(VerdictKind::passed, second);

@@ -57,6 +57,40 @@ TEST_CASE("A statement to PostgreSQL writes if its tag or a file says so") {
   CHECK(tap.access() == Access::write);
 }
 
+PeerStep step_of(PeerTap& tap, const std::string& request, const std::string& response) {
+  PeerStep step = tap.on_request(request).begun.steps.at(0);
+  tap.on_response(response);
+  return step;
+}
+
+TEST_CASE("A rollback to a savepoint undoes only the writes behind it") {
+  PeerTap tap = logged_in();
+  step_of(tap, query("BEGIN"), done("BEGIN", "T"));
+  const PeerStep kept = step_of(tap, query("INSERT INTO a VALUES (1)"), done("INSERT 0 1", "T"));
+  step_of(tap, query("SAVEPOINT \"s1\""), done("SAVEPOINT", "T"));
+  const PeerStep undone = step_of(tap, query("INSERT INTO b VALUES (1)"), done("INSERT 0 1", "T"));
+  step_of(tap, query("SAVEPOINT s2"), done("SAVEPOINT", "T"));
+  step_of(tap, query("ROLLBACK TO SAVEPOINT S1"), done("ROLLBACK", "T"));
+  step_of(tap, query("COMMIT"), done("COMMIT"));
+  CHECK(kept->effects == 1);
+  CHECK(undone->effects == 0);
+}
+
+TEST_CASE("A statement that returns rows may write") {
+  PeerTap tap = logged_in();
+  CHECK(step_of(tap, query("SELECT book(i) FROM d"), done("SELECT 1"))->writes);
+  CHECK_FALSE(step_of(tap, query("SELECT count(*), max(i) FROM d"), done("SELECT 1"))->writes);
+  const PeerStep suspended =
+      step_of(tap,
+              message('P', "\0INSERT INTO a VALUES ($1) RETURNING id\0"s) +
+                  message('B', "\0\0\0\0\0\1\0\0\0\2\xff\xfb"s) + message('E', "\0"s) + message('S', ""),
+              message('s', "") + message('Z', "I"));
+  CHECK(suspended->effects == 1);
+  CHECK(suspended->text == "INSERT INTO a VALUES (-5) RETURNING id");
+  PeerTap redis;
+  CHECK_FALSE(step_of(redis, "*2\r\n$16\r\nZREVRANGEBYSCORE\r\n$1\r\nk\r\n", "*0\r\n")->writes);
+}
+
 TEST_CASE("A poll keeps its shape while it finds nothing") {
   PeerTap database = logged_in();
   const std::uint64_t idle = shape_of(database, query("SELECT due < 17"), done("SELECT 0"));
@@ -200,7 +234,7 @@ TEST_CASE("The statements of a poll are work in a transaction that writes") {
     return number;
   };
   const std::size_t polling = exchange(0, "BEGIN", "BEGIN");
-  exchanges.note_poll(tap.shape());
+  exchanges.note_poll(tap.shape(), kSecond_ns);
   const std::size_t working = exchange(0, "BEGIN", "BEGIN");
   exchange(working, "INSERT", "INSERT 0 1");
   CHECK(exchanges.purpose_of(polling) == faults::Purpose::poll);

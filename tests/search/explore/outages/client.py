@@ -1,9 +1,10 @@
 """`client.py HABIT` turns orders into invoices, in one of the ways that test_outages.py searches."""
+import concurrent.futures
 import http.server
 import os
+import signal
 import socket
 import sys
-import threading
 import time
 import urllib.request
 
@@ -103,7 +104,10 @@ def bill_with_pulsar():
     client = pulsar.Client(os.environ["PULSAR_SERVICE_URL"])
     invoices = client.create_producer("invoices", send_timeout_millis=3000)
     orders = client.subscribe("orders", "billing", initial_position=pulsar.InitialPosition.Earliest)
-    while True:
+    stops = []
+    if HABIT in ("pulsar-stops", "pulsar-hurries"):
+        signal.signal(signal.SIGTERM, lambda *_: stops.append(True))
+    while not stops:
         order = orders.receive()
         try:
             invoices.send(order.data().decode().encode(), partition_key=order.partition_key())
@@ -113,7 +117,9 @@ def bill_with_pulsar():
         except pulsar.Timeout:
             if HABIT == "pulsar":
                 raise
-        orders.acknowledge(order)
+        if not (stops and HABIT == "pulsar-hurries"):
+            orders.acknowledge(order)
+    client.close()
 
 
 def serve_front():
@@ -156,7 +162,8 @@ elif HABIT.startswith("pulsar"):
     bill_with_pulsar()
 elif HABIT == "worker":
     kafka = Kafka()
-    threading.Thread(target=kafka.bill).start()
+    pool = concurrent.futures.ThreadPoolExecutor()
+    pool.submit(kafka.bill)
     time.sleep(10 ** 6)
 else:
     Kafka().bill()

@@ -1,0 +1,39 @@
+#include "harness/search/survey.h"
+
+#include "harness/oracle/oracle.h"
+#include "harness/search/input_topics.h"
+#include "harness/search/paths.h"
+#include "harness/search/sites.h"
+#include "harness/search/virtual_runner.h"
+
+namespace wt::harness::search {
+
+Script survey_script(Trial trial, const Settings& settings, const VirtualBaseline& baseline,
+                     std::size_t run) {
+  trial.seed = settings.seed;
+  Script script = script_of(std::move(trial), settings, baseline.real_ns);
+  baseline.apply_to(script);
+  script.wants_history = script.is_repeat = true;
+  script.lists_steps = script.trial.faults.empty();
+  script.tests_recovery = false;
+  script.run = run;
+  return script;
+}
+
+std::optional<Survey> play_survey(Player& player, const Script& script, const Settings& settings) {
+  const Baseline& baseline = *script.baseline;
+  Played played = player.play(script);
+  if (!played.history || !played.failure.empty()) return std::nullopt;
+  oracle::generalize_topics(baseline, *played.history);
+  Catalogue catalogue = requests_of_run(*played.history, baseline, settings);
+  const oracle::TestResult test{.failed = played.test && played.test->failed()};
+  Survey survey{{*std::move(played.history), test, played.check, oracle::Ending::settled},
+                std::move(catalogue)};
+  if (!script.lists_steps) return survey;
+  survey.has_usual_result = oracle::judge(baseline, survey.run, {}).verdict.kind == VerdictKind::passed;
+  std::ranges::move(played.steps, back_inserter(survey.catalogue.steps));
+  follow_paths(timeline_of_run(survey.run.history, baseline.roles), count_inputs(baseline), survey.catalogue);
+  return survey;
+}
+
+}  // namespace wt::harness::search
