@@ -521,6 +521,7 @@ bool ProduceNow::is_possible() const {
 
 Slice ProduceNow::carry_out(ConnectionId connection, ByteWriter& scratch) {
   broker::AdmissionOptions admission;
+  admission.client_id = request_.client_id;
   admission.all_in_sync = request_.acks == -1;
   if (admission.all_in_sync) broker_.process().kernel().skip_event();  // of its deadline
   const broker::ProduceResult result = found_.partition->produce_now(request_.records, admission);
