@@ -26,6 +26,9 @@ _MAX_UNIT_BYTES = 450_000
 _ENTRY_POINT = re.compile(r"(?m)^((?:extern \"C\" )?int (?:main|LLVMFuzzerTestOneInput))\(")
 _RENAMED = re.compile(r"(?<=\w)_\d{7,10}\b")
 _CONFIGS = (".clang-tidy", "tests/.clang-tidy")
+# Abseil and Boost have the same headers on every system.
+_WINDOWS_FLAGS = ("--target=x86_64-w64-mingw32", "-D_WIN32_WINNT=0x0A00", "-DWIN32_LEAN_AND_MEAN", "-DNOGDI",
+                  "-idirafter/usr/include")
 
 
 def _compile_commands(workspace: Workspace) -> list[dict[str, str]]:
@@ -49,6 +52,10 @@ def _text(path: str) -> str:
     return Path(path).read_text(encoding="utf-8")
 
 
+def _is_for_windows(path: str) -> bool:
+    return Path(path).parent.name == "windows"
+
+
 def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
     """Returns units with the sources of one library or test program each. Other sources are grouped by folder."""
     targets = {entry.get("file"): found[1] for entry in _compile_commands(workspace)
@@ -57,7 +64,8 @@ def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
     for path in sources:
         folders = Path(path).parent.relative_to(workspace.root).parts
         # Fuzz targets have helpers of the same names, so their common unit would be split once for each of them.
-        home = targets.get(path) or (folders if folders[:2] == ("tests", "fuzz") else folders[:2])
+        is_apart = folders[:2] == ("tests", "fuzz") or _is_for_windows(path)
+        home = targets.get(path) or (folders if is_apart else folders[:2])
         # GoogleTest's macros have the same names as Catch2's, and WAVETANK_COMPAT changes the public headers.
         units = groups.setdefault((home, "gtest.h>" in _text(path), "#define WAVETANK_COMPAT" in _text(path)), [])
         if not units or sum(map(os.path.getsize, [*units[-1], path])) > _MAX_UNIT_BYTES:
@@ -133,7 +141,7 @@ class _Tidy:
         output = self._workspace.run("clang-tidy-22", "--quiet", f"--checks=-*,{self._checks(unit)}",
                                      f"--header-filter=^{re.escape(str(root))}/", unit,
                                      "--", "-std=gnu11" if is_c else "-std=c++20", "-w", "-ferror-limit=0",
-                                     *clients, *self._flags,
+                                     *clients, *self._flags, *(_WINDOWS_FLAGS if _is_for_windows(paths[0]) else ()),
                                      *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
         located = re.sub(rf"{re.escape(str(unit))}:(\d+)", lambda match: origins[int(match[1]) - 1], output.text)
         found = diagnostics.split(located, _DIAGNOSTIC)
@@ -150,8 +158,9 @@ def clang_tidy(workspace: Workspace, names: list[str]) -> list[str]:
     units = _group(workspace, sources) + [[path] for path in paths if path.endswith(".c")]
     included = _included_headers(workspace.root, sources)
     headers = [path for path in paths if path.endswith(".h") and path not in included]
-    if headers:
-        units.append(headers)
+    units += [[path] for path in headers if _is_for_windows(path)]
+    if others := [path for path in headers if not _is_for_windows(path)]:
+        units.append(others)
     print(f"clang-tidy: {len(names)} files in {len(units)} units", flush=True)
     with ThreadPoolExecutor(workspace.jobs) as pool:
         findings = [finding for found in pool.map(tidy.check, units) for finding in found]

@@ -34,6 +34,7 @@ int run_explore(const std::vector<std::string>& /*command_line*/) {
                   kExitUsage);
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): The version for Linux changes its copy.
 int run_test_command(std::vector<std::string> /*command_line*/) {
   return complain(
       needs_linux("'test'", "traps the system calls of your command", "run the command by itself"),
