@@ -9,7 +9,10 @@ TEST_CASE("The storage fences a stale leader", "[embed]") {
   cluster.create_topic("ledger");
   const int stale = cluster.partition("ledger").leader;
   cluster.on("append.wal.durable").topic("ledger").once().move_leader();
-  cluster.on("append.head.before").topic("ledger").once().delay(std::chrono::milliseconds(100));
+  cluster.on("append.head.before")
+      .topic("ledger")
+      .once()
+      .delay(std::chrono::milliseconds(100));
 
   REQUIRE(wavetank::sim::Producer(cluster).send("ledger", "debit"));
 
