@@ -196,7 +196,7 @@ Judgement decide(const Baseline* baseline, const Observation& run, const FaultFa
     result = judge_effects(*baseline, run, faults, controls);
   if (const VerdictKind kind = result.verdict.kind;
       is_survival(kind) || kind == VerdictKind::stuck || kind == VerdictKind::test_fails) {
-    result.verdict.known_defect = known_failed_start(run.history, faults);
+    result.verdict.known_defect = known_failed_start(run.history, faults, !is_survival(kind));
     if (!result.verdict.known_defect.empty() && !is_survival(kind))
       result.verdict.kind = VerdictKind::not_judged;
   }

@@ -178,11 +178,16 @@ KnownStall known_stall(const History& history, const FaultFacts& faults) {
   return {};
 }
 
-std::string known_failed_start(const History& history, const FaultFacts& faults) {
+std::string known_failed_start(const History& history, const FaultFacts& faults, bool must_last) {
   const auto shows_it = [&](const ClientRequest& one) {
+    const auto is_later_work = [&one](const ClientRequest& other) {
+      return other.api == "ACK" && other.time_ns > one.time_ns && other.topics == one.topics &&
+             other.group == one.group;
+    };
     return one.hit && one.api == "SUBSCRIBE" && !one.handled &&
            software_of(one, history).starts_with("Pulsar-CPP") &&
-           is_only_subscription(one, history, faults.error_delay_ns);
+           is_only_subscription(one, history, faults.error_delay_ns) &&
+           (!must_last || std::ranges::none_of(history.requests, is_later_work));
   };
   if (!faults.gives_retriable_error || std::ranges::none_of(history.requests, shows_it)) return "";
   return "Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error";

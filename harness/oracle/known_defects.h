@@ -17,7 +17,8 @@ struct KnownStall {
 // which that process leaves undone.
 KnownStall known_stall(const traffic::History& history, const FaultFacts& faults);
 
-// Returns a defect through which a consumer cannot be created, or nothing. It explains undone work too.
-std::string known_failed_start(const traffic::History& history, const FaultFacts& faults);
+// Returns a defect through which a consumer cannot be created, or nothing. With `must_last`, the
+// subscription has acknowledged nothing since, so the defect explains undone work.
+std::string known_failed_start(const traffic::History& history, const FaultFacts& faults, bool must_last);
 
 }  // namespace wt::harness::oracle
