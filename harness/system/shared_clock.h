@@ -19,7 +19,7 @@ class RealTimeWaits {
   RealTimeWaits();
   RealTimeWaits(const RealTimeWaits&) = delete;
   RealTimeWaits& operator=(const RealTimeWaits&) = delete;
-  ~RealTimeWaits();
+  ~RealTimeWaits();  // NOLINT(performance-trivially-destructible): it is empty only outside Linux.
 };
 
 }  // namespace wt::harness
