@@ -35,6 +35,11 @@ KafkaClient::KafkaClient(Process& process, Surroundings surroundings, std::strin
     next_broker_ = process.random("client.first_broker"_label).below(surroundings_.brokers.size());
 }
 
+// Closing a connection schedules an event, and each standard library destroys a map in another order.
+KafkaClient::~KafkaClient() {
+  while (!connections_.empty()) connections_.erase(std::prev(connections_.end()));
+}
+
 Task<KafkaConnection*> KafkaClient::reach(std::int32_t broker) {
   const NodeId node = surroundings_.node_of(broker);
   if (node == 0) co_return nullptr;

@@ -64,6 +64,9 @@ class KafkaClient {
  public:
   KafkaClient(Process& process, Surroundings surroundings, std::string client_id,
               DurationNs request_timeout_ns = kDefaultRequestTimeout_ns);
+  KafkaClient(const KafkaClient&) = delete;
+  KafkaClient& operator=(const KafkaClient&) = delete;
+  ~KafkaClient();
 
   Process& process() const noexcept { return process_; }
   const Surroundings& surroundings() const noexcept { return surroundings_; }
@@ -167,6 +170,7 @@ class KafkaClient {
   bool creates_topics_ = true;
   kafka::ErrorCode denial_ = kafka::ErrorCode::kNone;
   std::size_t next_broker_ = 0;
+  // destruction-ok: the destructor empties it
   std::map<std::int32_t, std::unique_ptr<KafkaConnection>> connections_;
   std::map<std::string, Topic> topics_;
   std::map<std::pair<Uuid, std::int32_t>, std::int32_t> leader_epochs_;  // the highest that it was told

@@ -121,6 +121,7 @@ class PulsarClient {
 
   Process& process_;
   const PulsarOptions common_;
+  // destruction-ok: the death of the process has closed them before
   std::vector<std::unique_ptr<Link>> links_;  // by partition; none until it is known how many there are
   WaitQueue changed_;
   std::uint64_t next_request_ = 1;

@@ -70,6 +70,9 @@ ROWS = [
     ("sim/a/a.cc", "pointer", 1, "std::set<const Node*> m;\n", "std::set<std::pair<int, int>> m;\n"),
     ("sim/a/a.cc", "sort", 1, "std::sort(v.begin(), v.end());\n", "std::stable_sort(v.begin(), v.end());\n"),
     ("sim/a/a.cc", "sort", 2, "\nstd::ranges::sort(v);\n", "// sort-ok: ids are unique\nstd::ranges::sort(v);\n"),
+    ("sim/a/a.cc", "destruction", 1, "std::map<int, std::unique_ptr<KafkaConnection>> m;\n",
+     "std::map<int, KafkaConnection*> m;\n"),
+    ("sim/a/a.cc", "destruction", 1, "std::vector<Task<void>> v;\n", "Task<std::vector<int>> f();\n"),
     # coroutines
     ("sim/a/a.cc", "coroutine", 2, FN + "  co_await g({.id = 1});\n}\n",
      FN + "  Request r{.id = 1};\n  co_await g(std::move(r));\n}\n"),

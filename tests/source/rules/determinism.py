@@ -91,6 +91,20 @@ def _pointer_keys(source):
                    f"a container keyed by {' '.join(key.split())}: addresses differ in every run; use an id as the key")
 
 
+# The destructors of these types can schedule events: they close a connection, hand a lane over or cancel a task.
+_ACTING = (r"ByteStream|Lane::Guard|Task|(?:Kafka|Pulsar)(?:Connection|Client|Producer|Consumer|Admin)"
+           r"|PulsarTransaction")
+_CONTAINER = r"\b(?:vector|deque|list|tuple|\w*map|\w*set|InlinedVector|LookupMap|Queue)<[^;(){}=]*?"
+
+
+def _acting_elements(source):
+    acting = _ACTING + ("|Link|GroupMember|ShareConsumer" if source.path.startswith("sim/clients/") else "")
+    for match in re.finditer(rf"{_CONTAINER}\b({acting})[<>,]", source.code):
+        yield (source.line_of(match.start()), "destruction",
+               f"a container owns {match[1]}, and libraries destroy elements in different orders; "
+               "empty it in a fixed order, and say `// destruction-ok: reason`")
+
+
 # Where a banned thing is wrapped once for everybody, as (rule, beginning of the path).
 WRAPPERS = [
     ("unordered", "sim/kernel/lookup_map.h"),  # the map without iteration
@@ -126,3 +140,4 @@ def _findings(source):
                 seen.add((line, rule))
                 yield line, rule, f"`{' '.join(match.group(0).split())}` in sim/: {advice}"
     yield from _pointer_keys(source)
+    yield from _acting_elements(source)
