@@ -10,6 +10,7 @@
 #include "harness/journal/paths.h"
 #include "harness/system/child.h"
 #include "harness/system/environment.h"
+#include "harness/system/file_names.h"
 #include "harness/system/kept_recordings.h"
 #include "harness/system/this_process.h"
 #include "harness/timeline/text.h"
@@ -99,15 +100,9 @@ ScenarioResult run_scenario(const std::string& path) {
 }
 
 std::vector<std::string> detail::scenario_files(const std::string& folder) {
-  std::vector<std::string> paths;
   std::error_code error;
-  const std::filesystem::recursive_directory_iterator end;
-  for (std::filesystem::recursive_directory_iterator at(wt::harness::to_path(folder), error); at != end;
-       at.increment(error)) {
-    if (at->path().extension() == ".textproto") paths.push_back(at->path().generic_string());
-  }
-  if (error || paths.empty()) paths.push_back(folder);
-  std::stable_sort(paths.begin(), paths.end());
+  std::vector<std::string> paths = wt::harness::files_below(folder, ".textproto", error);
+  if (error || paths.empty()) paths.insert(paths.begin(), folder);
   return paths;
 }
 

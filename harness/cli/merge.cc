@@ -16,6 +16,7 @@
 #include "harness/journal/json_access.h"
 #include "harness/journal/paths.h"
 #include "harness/journal/text_file.h"
+#include "harness/system/file_names.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
@@ -306,7 +307,7 @@ class Merger {
 int merge_parts(const FuzzArguments& arguments) {
   Merger merger;
   int code = 0;
-  for (const std::string& path : arguments.merged) {
+  for (const std::string& path : expand_wildcards(arguments.merged)) {
     const std::string problem = merger.take(path);
     if (problem.empty()) continue;
     std::fprintf(stderr, "wavetank: %s\n", printable(problem).c_str());

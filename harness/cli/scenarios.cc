@@ -16,6 +16,7 @@
 #include "harness/scenario/schema.h"
 #include "harness/simulation/check_names.h"
 #include "harness/system/child.h"
+#include "harness/system/file_names.h"
 #include "harness/system/signals.h"
 #include "harness/timeline/text.h"
 
@@ -44,18 +45,13 @@ bool read_file(const std::string& path, std::vector<File>& out) {
 // Files as named, and all scenario files of folders, by name. Empty when one cannot be read.
 std::vector<File> read_files(const std::vector<std::string>& paths) {
   std::vector<std::string> all;
-  for (const std::string& path : paths) {
+  for (const std::string& path : expand_wildcards(paths)) {
     std::error_code problem;
     if (!std::filesystem::is_directory(to_path(path), problem)) {
       all.push_back(path);
       continue;
     }
-    std::vector<std::string> inside;
-    const std::filesystem::recursive_directory_iterator end;
-    for (std::filesystem::recursive_directory_iterator at(to_path(path), problem); at != end;
-         at.increment(problem)) {
-      if (at->path().extension() == ".textproto") inside.push_back(at->path().generic_string());
-    }
+    const std::vector<std::string> inside = files_below(path, ".textproto", problem);
     if (problem) {
       std::fprintf(stderr, "wavetank: cannot read all of '%s': %s\n", printable(path).c_str(),
                    problem.message().c_str());
@@ -63,7 +59,6 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
     }
     if (inside.empty())
       std::fprintf(stderr, "wavetank: there is no *.textproto in '%s'\n", printable(path).c_str());
-    std::sort(inside.begin(), inside.end());
     all.insert(all.end(), inside.begin(), inside.end());
   }
   std::vector<File> files;
@@ -76,7 +71,8 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
 // The old text stays until the new one is there, whatever happens.
 bool replace_file(const std::string& path, const std::string& text) {
   std::error_code problem;
-  const std::filesystem::path file = std::filesystem::canonical(to_path(path), problem);
+  std::filesystem::path file = to_path(path);
+  if (std::filesystem::is_symlink(file, problem)) file = std::filesystem::canonical(file, problem);
   if (!std::ofstream(file, std::ios::app)) return false;  // it may not be written
   const std::filesystem::path next = to_path(file.string() + ".new");
   std::ofstream out(next, std::ios::binary | std::ios::trunc);
@@ -318,7 +314,8 @@ int format(const FormatArguments& arguments) {
       complain_about(file, text.status());
       code = kExitDamaged;
     } else if (*text != file.text && arguments.check) {
-      std::printf("%s is not in the usual form\n", printable(file.path).c_str());
+      std::printf("%s is not in the usual form%s\n", printable(file.path).c_str(),
+                  file.text.find("\r\n") == std::string::npos ? "" : ": its lines end in CRLF");
       if (code == 0) code = kExitMissed;
     } else if (*text != file.text) {
       if (replace_file(file.path, *text)) continue;

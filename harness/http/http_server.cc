@@ -297,9 +297,11 @@ class HttpServer::Impl {
   Status open() {
     const beast::error_code error = acceptor_->open();
     if (!error) return ok_status();
+    const std::string reason =
+        error == asio::error::address_in_use ? "Address already in use" : error.message();
     return make_status(StatusCode::kUnavailable, "Cannot listen on " + shared_->options.host + ":" +
                                                      std::to_string(shared_->options.port) +
-                                                     " for the control API: " + error.message() + ".");
+                                                     " for the control API: " + reason + ".");
   }
   void run() {
     acceptor_->accept();

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/journal/paths.h"
+#include "harness/system/file_names.h"
 #include "harness/system/files.h"
 #include "harness/system/own_descriptors.h"
 
@@ -50,7 +51,8 @@ StatusOr<std::unique_ptr<TlsFiles>> TlsFiles::write(const Certificates& certific
   if (!problem) remove_left_behind(place);
   std::string folder = (place / kPrefix).string() + "XXXXXX";
   if (problem || !create_unique_folder(folder)) {
-    return make_status(StatusCode::kUnavailable, "Cannot create a folder for the certificates.");
+    return make_status(StatusCode::kUnavailable,
+                       "Cannot create a folder for the certificates in " + temporary_folder_phrase() + ".");
   }
   std::unique_ptr<TlsFiles> files(new TlsFiles(folder, hold(folder)));
   if (!write_pem_file(files->ca(), certificates.ca) ||

@@ -15,6 +15,7 @@
 
 #include "harness/journal/paths.h"
 #include "harness/system/environment.h"
+#include "harness/system/file_names.h"
 #include "harness/system/files.h"
 #include "harness/system/test_run.h"
 #include "harness/timeline/text.h"
@@ -44,7 +45,7 @@ std::uintmax_t kept_limit_bytes() {
 std::filesystem::path recordings_folder(const std::string& given, std::error_code& error) {
   const std::string chosen = given.empty() ? environment_variable("WAVETANK_RECORDINGS") : given;
   if (chosen.empty()) return private_folder("wavetank-recordings", error);
-  std::filesystem::path folder = std::filesystem::absolute(to_path(chosen), error);
+  std::filesystem::path folder = absolute_path(chosen, error);
   if (!error) std::filesystem::create_directories(folder, error);
   return folder;
 }
@@ -95,8 +96,10 @@ StatusOr<std::string> save_recording(std::string_view bytes, std::string_view na
   if (!error) error = write_kept_file(path, bytes);
   if (!error && !bytes.empty() && is_in_test_run()) error = name_by_content(path, bytes);
   if (error) {
-    return make_status(StatusCode::kUnavailable, "no recording can be created in '" +
-                                                     printable(parent.string()) + "': " + error.message());
+    const std::string place =
+        parent.has_parent_path() ? "'" + parent.string() + "'" : temporary_folder_phrase();
+    return make_status(StatusCode::kUnavailable,
+                       "no recording can be created in " + printable(place) + ": " + error.message());
   }
   if (folder.empty()) prune_recordings(path);
   return path;

@@ -28,6 +28,11 @@ class InFolder(unittest.TestCase):
         self.assertEqual(code, done.returncode, (done.stdout + done.stderr).decode(errors="replace"))
         return done.stdout.decode()
 
+    def error_of(self, *command):
+        done = subprocess.run(command, capture_output=True, check=False, cwd=self.folder)
+        self.assertEqual(1, done.returncode, done.stderr)
+        return done.stderr.decode()
+
     @contextlib.contextmanager
     def serving(self, *options):
         with subprocess.Popen([*WINDOWS, "serve", *options], cwd=self.folder, stdin=subprocess.PIPE,
@@ -63,9 +68,41 @@ class Program(InFolder):
             with urllib.request.urlopen(addresses["control"]) as page:
                 self.assertIn(b"<html", page.read())
             self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", code=4)
-            self.output_of(*WINDOWS, "serve", "--control-port", addresses["control"].rpartition(":")[2], code=1)
+            port = addresses["control"].rpartition(":")[2]
+            for option in ("--port", "--control-port"):
+                self.assertIn("Address already in use", self.error_of(*WINDOWS, "serve", option, port))
         self.assertIn('"orders"', self.output_of(*WINDOWS, "serve", "--data", "ä 本.jsonl", "--", WINDOWS[1], "dump"))
         self.assertEqual(["ä 本.jsonl"], [path.name for path in self.folder.iterdir()])
+
+    def test_data_is_saved_while_another_program_reads_it(self):
+        self.output_of(*WINDOWS, "serve", "--data", "data.jsonl", "--", "cmd", "/c", "exit")
+        program = self.output_of("winepath", "-w", WINDOWS[1]).strip()
+        (self.folder / "held.cmd").write_text(
+            f'"{program}" serve --data data.jsonl --topic late -- cmd /c exit <data.jsonl')
+        inode = (self.folder / "data.jsonl").stat().st_ino
+        self.output_of("wine", "cmd", "/c", "held.cmd")
+        self.assertEqual(inode, (self.folder / "data.jsonl").stat().st_ino)
+        self.assertIn('"late"', self.output_of(*LINUX, "serve", "--data", "data.jsonl", "--", *LINUX, "dump"))
+        self.assertEqual({"data.jsonl", "held.cmd"}, {path.name for path in self.folder.iterdir()})
+
+    def test_wildcards_and_paths_that_begin_with_two_backslashes(self):
+        for name in ("ä.textproto", "b.textproto"):
+            shutil.copy(ROOT / "scenarios/zombie_producer.textproto", self.folder / name)
+        folder = "\\\\?\\" + self.output_of("winepath", "-w", self.folder).strip()
+        for path in ("*.textproto", folder):
+            self.assertEqual(2, self.output_of(*WINDOWS, "run", "--json", path).count('"hash"'))
+        self.output_of(*WINDOWS, "run", "c*.textproto", code=4)
+        self.output_of(*WINDOWS, "serve", "--data", folder + "\\data.jsonl", "--topic", "t", "--", "cmd", "/c", "exit")
+        self.assertIn('"t"', (self.folder / "data.jsonl").read_text())
+
+    def test_a_command_for_cmd_keeps_its_quotes(self):
+        self.assertIn('"a b"', self.output_of(*WINDOWS, "serve", "--", "cmd", "/c", 'echo "a b"').splitlines())
+
+    def test_a_missing_folder_for_temporary_files_is_named(self):
+        program = self.output_of("winepath", "-w", WINDOWS[1]).strip()
+        (self.folder / "gone.cmd").write_text(
+            f'set TMP=C:\\gone\n"{program}" serve --security-protocol SSL -- cmd /c exit')
+        self.assertIn("TMP=C:\\gone", self.error_of("wine", "cmd", "/c", "gone.cmd"))
 
     def test_a_batch_file_gets_its_arguments_and_the_addresses(self):
         (self.folder / "my suite.cmd").write_bytes(b"@echo %1 %KAFKA_BOOTSTRAP_SERVERS%\r\n@exit 7\r\n")

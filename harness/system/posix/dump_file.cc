@@ -12,7 +12,7 @@
 #include <cstdlib>
 #include "harness/system/data_files.h"
 #include "harness/system/files.h"
-#include "harness/system/posix/overwriting.h"
+#include "harness/system/overwriting.h"
 
 namespace wt::harness {
 namespace {

@@ -33,7 +33,7 @@ std::string find_program(const std::string& name) {
 
 // The C runtime takes backslashes literally unless a quote follows. cmd.exe knows only doubled quotes.
 std::string quoted_argument(const std::string& word, bool is_for_batch) {
-  if (!word.empty() && word.find_first_of(is_for_batch ? " \t\"&|<>^()" : " \t\n\"") == std::string::npos)
+  if (!word.empty() && word.find_first_of(is_for_batch ? " \t\"&|<>^(),;=" : " \t\n\"") == std::string::npos)
     return word;
   std::string text = "\"";
   std::size_t backslashes = 0;
@@ -50,9 +50,17 @@ std::string command_line_of(const std::vector<std::string>& command) {
   const bool is_batch =
       absl::EndsWithIgnoreCase(program, ".bat") || absl::EndsWithIgnoreCase(program, ".cmd");
   std::string line = '"' + program + '"';
-  for (std::size_t index = 1; index < command.size(); ++index)
-    line += ' ' + quoted_argument(command[index], is_batch);
-  return is_batch ? '"' + environment_variable("ComSpec") + "\" /d /s /c \"" + line + '"' : line;
+  // cmd.exe removes the outer quotes from a whole command, and knows no escapes inside it.
+  const bool ends_in_script = command.size() > 2 &&
+                              absl::EqualsIgnoreCase(command[command.size() - 2], "/c") &&
+                              absl::EqualsIgnoreCase(to_path(program).stem().string(), "cmd");
+  for (std::size_t index = 1; index < command.size(); ++index) {
+    const bool is_script = ends_in_script && index + 1 == command.size();
+    line += ' ' + (is_script ? '"' + command[index] + '"' : quoted_argument(command[index], is_batch));
+  }
+  if (!is_batch) return line;
+  const std::string shell = environment_variable("ComSpec");
+  return '"' + (shell.empty() ? "cmd.exe" : shell) + "\" /d /s /c \"" + line + '"';
 }
 
 // Returns the handle of the child, which inherits only its three standard streams. `job` may be null.

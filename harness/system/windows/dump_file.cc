@@ -8,16 +8,34 @@
 
 #include "harness/journal/paths.h"
 #include "harness/system/data_files.h"
+#include "harness/system/file_names.h"
 #include "harness/system/files.h"
+#include "harness/system/overwriting.h"
 #include "harness/system/windows/win32.h"
 
 namespace wt::harness {
+namespace {
+
+// Most programs open a file in a way that forbids its removal, but not that others write to it.
+bool is_held_open(const std::string& path) {
+  const std::shared_ptr<void> file = owned_handle(
+      ::CreateFileW(to_wide(path).c_str(), DELETE, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
+                    nullptr, OPEN_EXISTING, 0, nullptr));
+  return file == nullptr && ::GetLastError() == ERROR_SHARING_VIOLATION;
+}
+
+bool move_over(const std::string& source, const std::string& target) {
+  return ::MoveFileExW(to_wide(source).c_str(), to_wide(target).c_str(),
+                       MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH) != 0;
+}
+
+}  // namespace
 
 StatusOr<std::unique_ptr<DumpFile>> DumpFile::open(const std::string& path) {
   std::unique_ptr<DumpFile> file(new DumpFile(path));
   if (path.empty()) return file->failure("the name is empty");
   std::error_code error;
-  const std::string target = std::filesystem::absolute(to_path(path), error).string();
+  const std::string target = absolute_path(path, error).string();
   if (error) return file->failure(error.message());
   if (target.starts_with(R"(\\.\)")) return file;  // It is a device or a pipe.
   if (std::filesystem::is_directory(to_path(target), error)) return file->failure("it is a directory");
@@ -28,7 +46,16 @@ StatusOr<std::unique_ptr<DumpFile>> DumpFile::open(const std::string& path) {
   file->lock_ = open_file(target + kLockSuffix, O_RDWR | O_CREAT | _O_TEMPORARY);
   if (file->lock_ < 0) return file->failure(std::strerror(errno));
   if (!try_lock_file(file->lock_)) return file->failure(kInUse);
+  if (Status claimed = file->claim_existing(); !claimed.ok()) return claimed;
   return file;
+}
+
+Status DumpFile::claim_existing() {
+  const int target = open_file(target_, O_RDWR);
+  if (target < 0) return ok_status();
+  Status status = settle_overwriting(target) ? ok_status() : failure(std::strerror(errno));
+  close_file(target);
+  return status;
 }
 
 DumpFile::~DumpFile() {
@@ -44,21 +71,34 @@ StatusOr<int> DumpFile::begin() {
 Status DumpFile::end(int descriptor, bool is_complete) {
   Status status;
   if (is_regular() && is_complete && ::_commit(descriptor) != 0) status = failure(std::strerror(errno));
+  const bool is_wanted = is_regular() && is_complete && status.ok();
+  const bool is_held = is_wanted && is_held_open(target_);
+  const bool is_copied = is_held && copy_into_place(descriptor);
   close_file(descriptor);
   if (!is_regular()) return status;
+  if (is_held && !is_copied) return keep_elsewhere("another program has it open, and must close it");
   const std::wstring written = to_wide(written_);
-  if (!is_complete || !status.ok()) {
-    ::DeleteFileW(written.c_str());
-    return status;
-  }
-  if (!kept_.empty()) ::DeleteFileW(to_wide(std::exchange(kept_, {})).c_str());
   // Only the first call keeps the permissions of the former file, and only the second does without one.
-  const std::wstring target = to_wide(target_);
-  if (::ReplaceFileW(target.c_str(), written.c_str(), nullptr, 0, nullptr, nullptr) != 0 ||
-      ::MoveFileExW(written.c_str(), target.c_str(), MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH) != 0)
-    return status;
-  const std::string reason = windows_error_text(::GetLastError());
-  kept_ = written_;
+  if (is_wanted && !is_held &&
+      ::ReplaceFileW(to_wide(target_).c_str(), written.c_str(), nullptr, 0, nullptr, nullptr) == 0 &&
+      !move_over(written_, target_))
+    return keep_elsewhere(windows_error_text(::GetLastError()));
+  ::DeleteFileW(written.c_str());
+  if (is_wanted && !kept_.empty()) ::DeleteFileW(to_wide(std::exchange(kept_, {})).c_str());
+  return status;
+}
+
+bool DumpFile::copy_into_place(int descriptor) const {
+  const int target = open_file(target_, O_RDWR);
+  if (target < 0) return false;
+  const bool is_copied = overwrite_file(target, descriptor);
+  close_file(target);
+  return is_copied;
+}
+
+Status DumpFile::keep_elsewhere(const std::string& reason) {
+  // One name serves all failed saves of a run.
+  if (kept_.empty() || !move_over(written_, kept_)) kept_ = written_;
   return failure(reason + ". The complete dump is in '" + kept_ + "'");
 }
 

@@ -29,6 +29,7 @@ inline int last_error() {
   return ::WSAGetLastError();
 }
 inline std::string error_text(int error) {
+  if (error == kAddressInUse) return "Address already in use";  // Wine has no text for it.
   return windows_error_text(static_cast<DWORD>(error));
 }
 inline bool is_denial(int error) {

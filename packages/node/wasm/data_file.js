@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const {dirname} = require('node:path');
 
-// harness/system/posix/overwriting.h explains the trailer.
+// harness/system/overwriting.h explains the trailer.
 const TRAILER_BYTES = 64;
 const COPIED_BYTES = 1 << 20;
 
