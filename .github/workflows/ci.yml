@@ -70,6 +70,8 @@ jobs:
       - run: brew install cmake ninja pkgconf boost abseil protobuf openssl@3 zstd lz4 snappy xxhash cli11 re2 catch2 librdkafka kcat
       - run: /bin/bash dev run --once
       - run: /bin/bash dev test
+      - name: Without a compiler, pip installs the package alone
+        run: python3 -m venv build/bare && CXX=false build/bare/bin/pip install . && build/bare/bin/python -c 'import wavetank'
       - run: python3 -m venv build/venv && build/venv/bin/pip install . && build/venv/bin/wavetank demo --once
 
   windows:

@@ -71,6 +71,8 @@ def program() -> str:
 
 
 _ATTACH_INSTEAD = "Start the container image and set WAVETANK_ATTACH to its control address."
+_BUILD_INSTEAD = ("Or install Xcode's command line tools and the Homebrew packages of docs/reference/systems.md, and "
+                  "build the program with `pip install -v --force-reinstall --no-cache-dir` on Wavetank's sources.")
 
 
 @functools.lru_cache(maxsize=None)
@@ -108,8 +110,9 @@ def program_command() -> list[str]:
     if engine == "native":
         raise WavetankError("not_started", f"This package has no native program for this machine. {_ATTACH_INSTEAD}")
     if not os.path.exists(host):
+        hint = f" {_BUILD_INSTEAD}" if sys.platform == "darwin" and engine != "wasm" else ""
         raise WavetankError("not_started", "This package has no program for this machine, and was made without the "
-                                           f"WebAssembly module. {_ATTACH_INSTEAD}")
+                                           f"WebAssembly module. {_ATTACH_INSTEAD}{hint}")
     node = shutil.which("node")
     if node is None:
         raise WavetankError("not_started", "Wavetank runs as WebAssembly here, which needs Node. Install Node 18 or "
