@@ -105,6 +105,7 @@ void RunJudge::note_permission(const wt::cluster::json::object& call) {
                            !fields::text_at(call, "path").starts_with("/admin/v2/schemas/") &&
                            !fields::text_at(call, "path").ends_with("CompatibilityStrategy");
   if (word == "load" || administers) note_strangers();
+  if (administers) is_administered_ = true;
   if (administers && method == "DELETE") has_admin_deletions_ = true;
   if (word == "damage")
     damaged_topics_.insert(wt::controller::kafka_topic_name(fields::text_at(call, "topic")));
@@ -201,6 +202,7 @@ void RunJudge::judge(wt::harness::search::Played& played) {
   witness_.look(cluster_);
   scenario::Judgement judgement = read_and_judge();
   if (wants_exactly_once_) judge_deleted_topics(judgement);
+  if (is_administered_) played.remarks.notes.emplace(kAdministeredNote);
   if (!has_records()) played.remarks.notes.emplace(kNoRecordNote);
   const auto fail = [&played](const std::string& check, const std::string& what) {
     if (!played.failure.empty()) return;

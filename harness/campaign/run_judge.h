@@ -58,6 +58,7 @@ class RunJudge {
   bool wants_exactly_once_ = false;
   bool has_strangers_ = false;
   std::set<std::string> damaged_topics_;
+  bool is_administered_ = false;
   bool has_admin_deletions_ = false;
   bool has_late_requests_ = false;
   bool has_unsafe_configs_ = false;

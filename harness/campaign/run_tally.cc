@@ -19,12 +19,13 @@ RunTally::~RunTally() {
 }
 
 void RunTally::add_search(const Result& result) {
-  for (const std::string_view start : {kNoAddressNote, kNoRecordNote, kUnjudgedNote})
+  for (const std::string_view start : {kNoAddressNote, kNoRecordNote, kUnjudgedNote, kAdministeredNote})
     print_once(result, start);
 }
 
 void RunTally::add_run(const Result& result, std::uint64_t faults, bool prints_progress) {
-  for (const std::string_view start : {kNoAddressNote, kUnjudgedNote}) print_once(result, start);
+  for (const std::string_view start : {kNoAddressNote, kUnjudgedNote, kAdministeredNote})
+    print_once(result, start);
   ++runs_;
   if (std::ranges::count(result.notes, kNoRecordNote) > 0) ++empty_runs_;
   faults_ += faults;

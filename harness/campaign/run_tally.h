@@ -18,6 +18,9 @@ inline constexpr std::string_view kNoRecordNote =
 inline constexpr std::string_view kNoAddressNote =
     "The function has asked for an address, but a campaign's cluster has no sockets, so no real client has "
     "connected. Use simulated clients or a sim::Process.";
+inline constexpr std::string_view kAdministeredNote =
+    "A run was judged only in part, because a request to Pulsar's admin API may have removed messages or "
+    "moved subscriptions. The models of records, offsets, positions, responses and schemas were off.";
 inline constexpr std::string_view kUnjudgedNote =
     "The broker's guarantees were not checked in a run, because ";
 

@@ -116,6 +116,19 @@ TEST_CASE("an error that a rule has forged is a note and no failure") {
   CHECK_THAT(result.report(), Catch::Contains("despite history.refused-read, because a rule has forged"));
 }
 
+TEST_CASE("a campaign says that Pulsar's admin API has turned its models off") {
+  const std::string method = GENERATE("GET", "DELETE");
+  const auto program = [&method](sim::Run& run) {
+    sim::Producer(run).send("orders", "tea");
+    run.cluster().execute(R"({"do":"pulsar_admin_request","method":")" + method +
+                          R"(","path":"/admin/v2/namespaces/public/default/retention"})");
+  };
+  const sim::Result result = sim::Campaign().run_with(program, {});
+  CHECK(check_of(result).empty());
+  CHECK(Catch::Contains("judged only in part, because a request to Pulsar's admin API")
+            .match(result.report()) == (method != "GET"));
+}
+
 // Returns the failed check of a run in which the broker seems to have stored a refused record of "orders".
 std::string check_despite(const std::vector<std::string>& commands) {
   const auto program = [&commands](sim::Run& run) {
