@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/escaping.h"
-#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/schemas/inspect.h"
+#include "sim/pulsar/schemas/key_value.h"
 #include "sim/registry/formats.h"
 #include "sim/registry/names.h"
 #include "sim/registry/parsing.h"
@@ -74,31 +74,15 @@ std::optional<RecordSchema> framed_schema(const registry::Subjects& subjects, co
   return first;
 }
 
-// The part of a message's metadata that PIP-420 has added. Brokers pass it on unread.
-struct ExternalMetadata {
-  Slice schema_id;
-  WT_HAS_TABLE;
-};
-WT_STRUCT(ExternalMetadata, WT_FIELD(schema_id).maybe(32));
-
-// Returns the id of the value's schema as Confluent frames it, or an empty text. A serializer may give the
-// bare id.
-std::string framing_in_metadata(const formats::MessageMetadata& message) {
-  constexpr char kMagicOfValue = '\xff';
-  const StatusOr<ExternalMetadata> external = protobuf::decode<ExternalMetadata>(protobuf::encode(message));
-  if (!external.ok() || !external->schema_id.text().starts_with(kMagicOfValue)) return "";
-  const std::string id(external->schema_id.text().substr(1));
-  return id.size() == kId_bytes ? kMagicOfId + id : id;
-}
-
 // Returns why a record of the entry does not hold all that its producer has encoded, or an empty text.
 std::string obstacle_in(const formats::MessageMetadata& message) {
   if (!message.encryption_keys.empty()) return "The message is encrypted.";
   return message.num_chunks_from_msg.value_or(1) > 1 ? "The record is only a chunk of its message." : "";
 }
 
-void obstruct(pulsar::DecodeValue& decoder, const std::string& reason) {
-  if (decoder) decoder = pulsar::failing_with(make_status(StatusCode::kInvalidArgument, reason));
+void obstruct(pulsar::DecodeValue& decoder, const std::string& external_id, const std::string& reason) {
+  if (decoder || !external_id.empty())
+    decoder = pulsar::failing_with(make_status(StatusCode::kInvalidArgument, reason));
 }
 
 }  // namespace
@@ -161,33 +145,19 @@ std::shared_ptr<const EntrySchema> RecordCodecs::schema_of_entry(const std::stri
     entry_schemas_[{topic, found->version}] =
         std::make_shared<const EntrySchema>(EntrySchema{schema, pulsar::decoders_of(found->schema)});
   }
-  std::shared_ptr<const EntrySchema> plain = entry_schemas_[{topic, found->version}];
-  if (found->type == "EXTERNAL" && cluster_.options().registry) {
-    const std::string id = framing_in_metadata(message->metadata);
-    const std::optional<Framing> framing = read_framing(known_subjects(), id);
-    if (const auto schema =
-            framing ? framed_schema(known_subjects(), *framing, topic + "-value") : std::nullopt) {
-      EntrySchema external{*schema, {}};
-      // Protobuf's message indexes may have come with the id.
-      external.decoders.value = [this, named = *schema, indexes = std::string(framing->rest)](
-                                    std::string_view data) -> StatusOr<std::string> {
-        const std::string context(registry::context_of(*named.subject));
-        const auto& codec = codec_of(context, *known_subjects().schema(*named.id, context));
-        StatusOr<registry::DecodedValue> decoded =
-            codec.ok() ? (*codec)->decode(indexes + std::string(data)) : codec.status();
-        if (!decoded.ok()) return decoded.status();
-        return std::move(decoded->json);
-      };
-      plain = std::make_shared<const EntrySchema>(std::move(external));
-    }
-  }
+  const std::shared_ptr<const EntrySchema>& plain = entry_schemas_[{topic, found->version}];
+  const formats::ExternalIds ids = formats::external_ids(message->metadata);
   const std::string obstacle = obstacle_in(message->metadata);
-  if (obstacle.empty() && !message->metadata.ordering_key) return plain;
-  EntrySchema obstructed = *plain;
-  if (!obstacle.empty()) obstruct(obstructed.decoders.value, obstacle);
+  if (obstacle.empty() && !message->metadata.ordering_key && ids.key.empty() && ids.value.empty())
+    return plain;
+  EntrySchema own = *plain;
+  own.ids = ids;
+  if (!obstacle.empty()) obstruct(own.decoders.value, ids.value, obstacle);
   if (message->metadata.ordering_key)
-    obstruct(obstructed.decoders.key, "The record's key is the ordering key, which has no schema.");
-  return std::make_shared<const EntrySchema>(std::move(obstructed));
+    obstruct(own.decoders.key, ids.key, "The record's key is the ordering key, which has no schema.");
+  // An INLINE pair has its key in the value.
+  if (plain->decoders.value && !pulsar::is_separated(found->schema)) own.ids = {};
+  return std::make_shared<const EntrySchema>(std::move(own));
 }
 
 DecodedPart RecordCodecs::decode_with(const RecordSchema& schema, const pulsar::DecodeValue& decoder,
@@ -199,23 +169,27 @@ DecodedPart RecordCodecs::decode_with(const RecordSchema& schema, const pulsar::
 }
 
 DecodedPart RecordCodecs::decode_framed(const std::string& topic, const std::string& part, const Bytes& data,
-                                        const formats::RecordView& record) {
+                                        const formats::RecordView& record, std::string_view in_metadata) {
   if (!cluster_.options().registry) return {};
   const registry::Subjects& subjects = known_subjects();
-  std::optional<std::string_view> in_header;
+  std::optional<std::string_view> detached_id;
   for (const formats::HeaderView& header : record.headers()) {
-    if (header.key == "__" + part + "_schema_id") in_header = chars_of(header.value);
+    if (header.key == "__" + part + "_schema_id") detached_id = chars_of(header.value);
   }
+  // A serializer may put the id both into the metadata and before the data. Other ids than Confluent's mean
+  // nothing here.
+  if (read_framing(subjects, in_metadata) && !chars_of(data).starts_with(in_metadata))
+    detached_id = in_metadata;
   const std::string topic_subject = topic + "-" + part;
-  const std::optional<Framing> framing = read_framing(subjects, in_header.value_or(chars_of(data)));
+  const std::optional<Framing> framing = read_framing(subjects, detached_id.value_or(chars_of(data)));
   DecodedPart out;
   if (framing) out.schema = framed_schema(subjects, *framing, topic_subject);
   if (!is_decoding_ || !data) return out;
   if (!out.schema) {
     // Any binary data may look like the framing, so only a header or a subject makes this a mistake.
-    if (!in_header && subjects.latest(topic_subject) == 0) return out;
+    if (!detached_id && subjects.latest(topic_subject) == 0) return out;
     out.error = framing ? "The registry has no schema with the " + framing->name + "."
-                : in_header
+                : detached_id
                     ? "The header __" + part + "_schema_id holds no schema id."
                     : "The data begins with no schema id, although the subject " + topic_subject + " exists.";
     return out;
@@ -223,8 +197,12 @@ DecodedPart RecordCodecs::decode_framed(const std::string& topic, const std::str
   const std::string context(registry::context_of(*out.schema->subject));
   const StatusOr<registry::CodecPtr>& codec = codec_of(context, *subjects.schema(*out.schema->id, context));
   // Protobuf's message indexes follow the id, also in a header.
-  const std::string body = std::string(framing->rest).append(in_header ? chars_of(data) : "");
+  const std::string body = std::string(framing->rest).append(detached_id ? chars_of(data) : "");
   StatusOr<registry::DecodedValue> decoded = codec.ok() ? (*codec)->decode(body) : codec.status();
+  // An id in the metadata may come without any indexes, and then means the first message.
+  if (!decoded.ok() && codec.ok() && !in_metadata.empty() && out.schema->type == "PROTOBUF" &&
+      framing->rest.empty())
+    decoded = (*codec)->decode(registry::zigzag_bytes(0) + body);
   if (!decoded.ok()) {
     out.error = message_of(decoded.status());
     return out;
@@ -236,18 +214,16 @@ DecodedPart RecordCodecs::decode_framed(const std::string& topic, const std::str
 
 DecodedRecord RecordCodecs::decode(const std::string& topic, const formats::RecordView& record,
                                    const EntrySchema* of_pulsar) {
+  const formats::ExternalIds ids = of_pulsar == nullptr ? formats::ExternalIds() : of_pulsar->ids;
   DecodedRecord out;
   out.key = of_pulsar != nullptr && of_pulsar->decoders.key
                 ? decode_with(of_pulsar->schema, of_pulsar->decoders.key, record.key)
-                : decode_framed(topic, "key", record.key, record);
-  // A serializer may put the id both into the metadata and before the value.
-  if (of_pulsar != nullptr && of_pulsar->schema.id) {
-    out.value = decode_framed(topic, "value", record.value, record);
-    if (out.value.schema && out.value.schema->id == of_pulsar->schema.id) return out;
-  }
+                : decode_framed(topic, "key", record.key, record, ids.key);
   // The value of any other Pulsar schema could look like the registry's framing by chance.
-  const bool may_be_framed = of_pulsar == nullptr || of_pulsar->schema.type == "EXTERNAL";
-  out.value = may_be_framed ? decode_framed(topic, "value", record.value, record)
+  const bool may_be_framed =
+      of_pulsar == nullptr ||
+      (!of_pulsar->decoders.value && (of_pulsar->schema.type == "EXTERNAL" || !ids.value.empty()));
+  out.value = may_be_framed ? decode_framed(topic, "value", record.value, record, ids.value)
                             : decode_with(of_pulsar->schema, of_pulsar->decoders.value, record.value);
   if (!out.value.schema && of_pulsar != nullptr) out.value.schema = of_pulsar->schema;
   return out;

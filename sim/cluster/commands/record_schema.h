@@ -11,6 +11,7 @@
 
 #include "sim/cluster/commands/command.h"
 #include "sim/formats/records/entry.h"
+#include "sim/formats/records/external_ids.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/pulsar/schemas/values.h"
 #include "sim/registry/subjects.h"
@@ -51,6 +52,7 @@ struct DecodedRecord {
 struct EntrySchema {
   RecordSchema schema;
   pulsar::MessageDecoders decoders;
+  formats::ExternalIds ids{};
 };
 
 // Returns "id 7" or "guid …" if the bytes begin with the name of a schema that the registry lacks.
@@ -78,7 +80,7 @@ class RecordCodecs {
   using Bytes = std::optional<std::span<const std::uint8_t>>;
 
   DecodedPart decode_framed(const std::string& topic, const std::string& part, const Bytes& data,
-                            const formats::RecordView& record);
+                            const formats::RecordView& record, std::string_view in_metadata);
   DecodedPart decode_with(const RecordSchema& schema, const pulsar::DecodeValue& decoder,
                           const Bytes& data) const;
   // The result is valid until the next call.

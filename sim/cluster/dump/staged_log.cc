@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/dump/transactional_log.h"
 #include "sim/formats/crc32c.h"
+#include "sim/formats/records/external_ids.h"
 #include "sim/formats/records/pulsar_entry.h"
 
 namespace wt::cluster::dump {
@@ -189,6 +190,10 @@ Status StagedLog::add(const PulsarEntryLine& line) {
   if (!fault && message->metadata.marker_type) fault = "a marker";
   if (fault)
     return invalid_line("The field 'entry_base64' holds no Pulsar message: " + std::string(*fault) + ".");
+  const formats::ExternalIds ids = formats::external_ids(message->metadata);
+  for (const std::string& id : {ids.key, ids.value}) {
+    if (!id.empty() && framings_.size() < kMostFramings) framings_.insert(id);
+  }
   formats::EntryStamp stamp;
   stamp.base_offset = line.offset;
   formats::Entry entry =

@@ -16,6 +16,11 @@ inline constexpr std::array<std::string_view, 2> kKeyValueParts = {"key", "value
 
 std::string_view property_of(const Schema& schema, const std::string& key, std::string_view otherwise);
 
+// Whether the key of a pair is the message's key, and no part of its payload.
+inline bool is_separated(const Schema& schema) {
+  return schema.type == SchemaType::key_value && property_of(schema, "kv.encoding.type", "") == "SEPARATED";
+}
+
 // Returns the schemas of the key and of the value, or InvalidArgument.
 StatusOr<std::array<Schema, 2>> split_key_value(const Schema& schema);
 

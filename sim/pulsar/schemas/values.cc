@@ -219,8 +219,7 @@ DecodeValue failing_with(const Status& status) {
 MessageDecoders decoders_of(const Schema& schema) {
   StatusOr<ParsedSchema> parsed = parse_schema(schema);
   if (!parsed.ok()) return {nullptr, failing_with(parsed.status())};
-  if (schema.type == SchemaType::key_value && property_of(schema, "kv.encoding.type", "") == "SEPARATED")
-    return part_decoders(schema, *parsed);
+  if (is_separated(schema)) return part_decoders(schema, *parsed);
   return {nullptr, value_decoder(schema, *parsed)};
 }
 
