@@ -21,6 +21,7 @@ struct TopicArgument {
 struct DataArguments {
   std::vector<std::string> load_files;
   bool shift_timestamps = false;
+  std::string key_separator;
   std::string file;  // It is loaded at the start, and saved after changes and at exit.
 };
 

@@ -105,6 +105,15 @@ void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& res
                       "Console or Kafka UI. Repeatable")
           ->option_text("[TOPIC=]FILE");
   serve
+      .add_option_function<std::string>(
+          "--key-separator",
+          [&data](const std::string& text) { data.key_separator = text == "\\t" ? "\t" : text; },
+          "Split each line of every TOPIC=FILE into a key and a value at the first TEXT, such as '|', or "
+          "'\\t' for a tab")
+      ->option_text("TEXT")
+      ->check(check_not_empty)
+      ->needs(load);
+  serve
       .add_flag("--shift-timestamps", data.shift_timestamps,
                 "Move the timestamps of each loaded file so that its newest is the present time")
       ->needs(load);
@@ -143,6 +152,9 @@ void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& res
 }
 
 Status check_data_options(const CLI::App& serve, const DataArguments& data, ResumeArguments& resume) {
+  const auto has_topic = [](const std::string& file) { return !load_source_in(file).topic.empty(); };
+  if (!data.key_separator.empty() && std::ranges::none_of(data.load_files, has_topic))
+    return make_status(StatusCode::kInvalidArgument, "--key-separator needs --load TOPIC=FILE.");
   if (serve.count("--start-stopped") > 0 && (!data.file.empty() || !data.load_files.empty())) {
     return make_status(
         StatusCode::kInvalidArgument,

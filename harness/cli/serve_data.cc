@@ -14,8 +14,8 @@
 #include "harness/system/signals.h"
 #include "harness/timeline/text.h"
 #include "sim/broker/settings.h"
-#include "sim/cluster/dump/seeds.h"
 #include "sim/controller/names.h"
+#include "sim/kernel/leniency.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -71,20 +71,18 @@ void warn_of_other_shapes(cluster::Cluster& cluster, const std::vector<TopicArgu
     const std::string* const stored = topic->property(broker::kEntryFormatProperty);
     if (const std::string format = stored == nullptr ? "pulsar" : *stored;
         !wanted.entry_format.empty() && wanted.entry_format != format) {
-      cluster::dump::warn_leniently(
-          cluster.kernel(), "data.format." + wanted.name,
-          absl::StrCat("--topic has no effect on '", wanted.name,
-                       "', which the file of --data has with the entry format ", format, "."));
+      warn_leniently(cluster.kernel(), "data.format." + wanted.name,
+                     absl::StrCat("--topic has no effect on '", wanted.name,
+                                  "', which the file of --data has with the entry format ", format, "."));
     }
     const auto factor = std::ssize(topic->partition(0)->replicas);
     if ((wanted.partitions <= 0 || wanted.partitions == topic->partition_count()) &&
         (wanted.replication_factor <= 0 || wanted.replication_factor == factor))
       continue;
-    cluster::dump::warn_leniently(
-        cluster.kernel(), "data.topic." + wanted.name,
-        absl::StrCat("--topic has no effect on '", wanted.name,
-                     "', which the file of --data has with the partition count ", topic->partition_count(),
-                     " and the replication factor ", factor, "."));
+    warn_leniently(cluster.kernel(), "data.topic." + wanted.name,
+                   absl::StrCat("--topic has no effect on '", wanted.name,
+                                "', which the file of --data has with the partition count ",
+                                topic->partition_count(), " and the replication factor ", factor, "."));
   }
 }
 
@@ -165,7 +163,10 @@ Status ServedData::fill(const ExecuteCommand& execute, const PostToCore& post,
     post([topics](SessionCore& core) { warn_of_other_shapes(core.simulated().cluster(), topics); });
   if (status.ok()) status = create_topics(execute, topics, is_restart);
   for (const std::string& path : arguments_.load_files) {
-    if (status.ok() && !is_restart) status = load_into(execute, path, {arguments_.shift_timestamps, false});
+    if (status.ok() && !is_restart)
+      status = load_into(
+          execute, path,
+          {.shift_timestamps = arguments_.shift_timestamps, .key_separator = arguments_.key_separator});
   }
   if (!status.ok() || file_ == nullptr) return status;
   // This shows that saving works, and tells the next start that this run may have issued ids.

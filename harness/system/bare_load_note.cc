@@ -11,10 +11,12 @@
 
 namespace wt::harness {
 
-BareLoadNote::BareLoadNote(std::string path, std::string topic)
-    : path_(std::move(path)), topic_(std::move(topic)) {
+BareLoadNote::BareLoadNote(std::string path, std::string topic,
+                           const std::optional<std::string>& key_separator)
+    : path_(std::move(path)), topic_(std::move(topic)), has_keys_(key_separator.has_value()) {
   if (!topic_.empty())
-    parser_.emplace(0, cluster::dump::ParserLimits(), cluster::dump::ParserOptions{.topic = topic_});
+    parser_.emplace(0, cluster::dump::ParserLimits(),
+                    cluster::dump::ParserOptions{.topic = topic_, .key_separator = key_separator});
 }
 
 void BareLoadNote::take(std::string_view part, bool is_last) {
@@ -25,6 +27,8 @@ void BareLoadNote::take(std::string_view part, bool is_last) {
   if (waiting.empty()) return;
   const std::optional<std::string>& value = waiting.begin()->second.front().line.value;
   first_ = value ? "'" + shortened(*value, kMostShown_bytes) + "'" : "a tombstone";
+  if (const std::optional<std::string>& key = waiting.begin()->second.front().line.key)
+    first_ += ", with the key '" + shortened(*key, kMostShown_bytes) + "'";
   parser_.reset();
 }
 
@@ -32,7 +36,8 @@ void BareLoadNote::print(std::int64_t count) const {
   constexpr std::size_t kMostRemembered = 100;
   if (first_.empty()) return;
   const std::string note = absl::StrCat(
-      path_, " gives ", topic_, " ", counted(count, "value"), " without keys. The first is ", first_, ".",
+      path_, " gives ", topic_, " ", counted(count, "value"), has_keys_ ? "" : " without keys",
+      ". The first is ", first_, ".",
       absl::EndsWithIgnoreCase(path_, ".csv") ? " Each line of a CSV is one value, even its heading." : "");
   static std::mutex mutex;
   static auto* const kPrinted = new std::set<std::string>();

@@ -13,7 +13,7 @@ namespace wt::harness {
 class BareLoadNote {
  public:
   // A file without a topic has no bare values, and gets no note.
-  BareLoadNote(std::string path, std::string topic);
+  BareLoadNote(std::string path, std::string topic, const std::optional<std::string>& key_separator);
 
   void take(std::string_view part, bool is_last);
   // Prints the count and the first value, unless this process has printed the same: a search loads in each
@@ -25,6 +25,7 @@ class BareLoadNote {
   std::string topic_;
   std::optional<cluster::dump::Parser> parser_;  // It reads only up to the first value.
   std::string first_;
+  bool has_keys_;
 };
 
 }  // namespace wt::harness

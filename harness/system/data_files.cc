@@ -75,11 +75,14 @@ json::object load_file(const std::string& argument, const LoadFileOptions& optio
     return file_error(opened.code() == StatusCode::kNotFound ? "not_found" : "invalid_argument",
                       context + std::string(message_of(opened)) + ".");
   }
-  BareLoadNote note(path, topic);
+  const bool has_keys = !topic.empty() && !options.key_separator.empty();
+  BareLoadNote note(path, topic, has_keys ? std::optional(options.key_separator) : std::nullopt);
   std::string part;
   // The first part says what the file is, and the others name its transfer.
   std::string transfer = options.restart.empty() ? "" : R"(,"restart":")" + options.restart + "\"";
   if (!topic.empty()) transfer += R"(,"topic":)" + json::serialize(cluster::json_view(as_utf8(topic)));
+  if (has_keys)
+    transfer += R"(,"key_separator":)" + json::serialize(cluster::json_view(as_utf8(options.key_separator)));
   for (std::uint64_t total_bytes = 0;;) {
     part.resize(kLoadPart_bytes);
     file.read(part.data(), kLoadPart_bytes);

@@ -21,7 +21,8 @@ using TransferProgress = std::function<bool(std::uint64_t bytes)>;
 struct LoadFileOptions {
   bool shift_timestamps = false;
   bool replace = false;
-  std::string restart = {};  // See the command's field.
+  std::string restart = {};        // See the command's field.
+  std::string key_separator = {};  // It applies only to TOPIC=FILE.
 };
 
 struct LoadSource {

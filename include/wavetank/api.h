@@ -1527,6 +1527,8 @@ struct LoadRequest {
   // With the first part: how much a new cluster takes from a file of `serve --data`. Only an unchanged file
   // can be taken whole. It is one of whole, data.
   std::optional<std::string> restart{};
+  // With `topic`: the text between the key and the value of each line.
+  std::optional<std::string> key_separator{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("data", self.data);
@@ -1537,6 +1539,7 @@ struct LoadRequest {
     visit("replace", self.replace);
     visit("topic", self.topic);
     visit("restart", self.restart);
+    visit("key_separator", self.key_separator);
   }
 };
 

@@ -984,6 +984,8 @@ export interface LoadRequest {
    * can be taken whole. It is one of whole, data.
    */
   restart?: 'whole' | 'data';
+  /** With `topic`: the text between the key and the value of each line. */
+  key_separator?: string;
 }
 
 export interface DumpRequest {

@@ -1883,6 +1883,9 @@ type LoadRequest struct {
 	// With the first part: how much a new cluster takes from a file of `serve --data`. Only an unchanged file
 	// can be taken whole. It is one of whole, data.
 	Restart *string `json:"restart,omitempty"`
+
+	// With `topic`: the text between the key and the value of each line.
+	KeySeparator *string `json:"key_separator,omitempty"`
 }
 
 type DumpRequest struct {

@@ -3499,6 +3499,7 @@ class Api:
         replace: bool | None = None,
         topic: str | None = None,
         restart: str | None = None,
+        key_separator: str | None = None,
     ) -> LoadSummary:
         """
         Loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is refused changes nothing.
@@ -3515,6 +3516,7 @@ class Api:
         :param topic: With the first part: the topic of a file of bare values.
         :param restart: With the first part: how much a new cluster takes from a file of `serve --data`. Only
         an unchanged file can be taken whole. It is one of whole, data.
+        :param key_separator: With `topic`: the text between the key and the value of each line.
         """
         fields: dict[str, Any] = {
             "data": data,
@@ -3525,6 +3527,7 @@ class Api:
             "replace": replace,
             "topic": topic,
             "restart": restart,
+            "key_separator": key_separator,
         }
         return cast("LoadSummary", self._run("load", fields))
 

@@ -38,6 +38,7 @@ struct LoadRequest {
   bool replace = false;
   std::optional<std::string> topic;
   std::optional<std::string> restart;
+  std::optional<std::string> key_separator;
 
   void describe(Table& table) {
     table.name("Load");
@@ -56,6 +57,10 @@ struct LoadRequest {
                "With the first part: how much a new cluster takes from a file of `serve --data`. Only an "
                "unchanged file can be taken whole.")
         .one_of({"whole", "data"});
+    table
+        .field("key_separator", key_separator,
+               "With `topic`: the text between the key and the value of each line.")
+        .not_empty();
   }
 };
 
@@ -82,6 +87,7 @@ Result<LoadSummary> load_data(const Context& context, const LoadRequest& request
     return invalid("One of the fields 'data' and 'data_base64' is needed.");
   if (request.restart && (request.topic || request.replace || request.shift_timestamps))
     return invalid("The field 'restart' excludes 'topic', 'replace' and 'shift_timestamps'.");
+  if (request.key_separator && !request.topic) return invalid("The field 'key_separator' needs 'topic'.");
   std::string decoded;
   if (request.data_base64 && !absl::Base64Unescape(*request.data_base64, &decoded))
     return invalid("The field 'data_base64' must be in base64.");
@@ -90,6 +96,7 @@ Result<LoadSummary> load_data(const Context& context, const LoadRequest& request
     transfers.load_id = ++transfers.last_id;
     dump::ParserOptions options;
     options.topic = request.topic;
+    options.key_separator = request.key_separator;
     if (request.restart)
       options.restart = request.restart == "whole" ? dump::Restart::whole : dump::Restart::data;
     transfers.parser =

@@ -10,7 +10,7 @@
 namespace wt::cluster::dump {
 
 inline constexpr const char* kKeyAdvice =
-    " A file of bare values has no keys. Export the values alone, or whole records with kcat -J.";
+    " A file of bare values has no keys. Pass --key-separator, or export whole records with kcat -J.";
 inline constexpr const char* kRecordForm =
     R"( Records are loaded without TOPIC=, from objects such as {"topic":"orders","key":"a","value":"b"}.)";
 

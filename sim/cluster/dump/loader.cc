@@ -15,6 +15,7 @@
 #include "sim/cluster/replication.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/options.h"
+#include "sim/kernel/leniency.h"
 #include "sim/kernel/warnings.h"
 #include "sim/registry/subjects.h"
 

@@ -12,6 +12,7 @@
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
+#include "sim/kernel/leniency.h"
 #include "sim/kernel/warnings.h"
 #include "sim/pulsar/topics/names.h"
 

@@ -83,6 +83,7 @@ Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOpti
     : now_ms_(now_ms),
       limits_(limits),
       topic_(options.topic),
+      key_separator_(options.key_separator),
       values_(limits.line_bytes,
               options.topic ? JsonSequence::Items::bare_values : JsonSequence::Items::lines) {
   contents_.restart = options.restart;
@@ -130,6 +131,7 @@ Status Parser::take_line(std::string_view line) {
   if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());
   const std::size_t first = line.find_first_not_of(" \t");
   if (first == std::string_view::npos) return ok_status();
+  if (key_separator_) return take_keyed_line(line);
   if (!is_json_) is_json_ = line[first] == '{' || (line[first] == '[' && !begins_with_tag(line));
   if (Status checked = *is_json_ ? ok_status() : check_pulsar_client_line(line, lines_); !checked.ok())
     return checked;
@@ -177,9 +179,21 @@ Status Parser::take_value(const json::value& value, std::string_view text) {
   return taken;
 }
 
-Status Parser::take_bare(const std::optional<std::string_view>& value) {
+// As for the console producer, the key ends at the first separator, and nothing is trimmed or unquoted.
+Status Parser::take_keyed_line(std::string_view line) {
+  const std::size_t end = line.find(*key_separator_);
+  if (end == std::string_view::npos)
+    return refuse_line(
+        lines_, "The line lacks the key separator " + json::serialize(json_view(*key_separator_)) + ".");
+  const Status taken = take_bare(line.substr(end + key_separator_->size()), line.substr(0, end));
+  return taken.ok() ? taken : refuse_line(lines_, message_of(taken));
+}
+
+Status Parser::take_bare(const std::optional<std::string_view>& value,
+                         const std::optional<std::string_view>& key) {
   record_.clear();
   record_.topic = *topic_;
+  record_.record.key = key;
   record_.record.value = value;
   return take_record(false);
 }

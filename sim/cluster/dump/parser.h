@@ -43,6 +43,7 @@ struct ParserOptions {
   Restart restart = Restart::none;
   std::optional<std::string>
       topic;  // With it, the file has bare values or a console's export for this topic.
+  std::optional<std::string> key_separator{};  // With it, each line has a key and a value for that topic.
 };
 
 using PartitionName = std::pair<std::string, std::int32_t>;
@@ -104,7 +105,9 @@ class Parser {
   Status take_text(std::string_view text);
   Status take_line(std::string_view line);
   Status take_value(const json::value& value, std::string_view text);
-  Status take_bare(const std::optional<std::string_view>& value);
+  Status take_bare(const std::optional<std::string_view>& value,
+                   const std::optional<std::string_view>& key = std::nullopt);
+  Status take_keyed_line(std::string_view line);
   Status take_exported(const json::value& value, std::string_view text);
   Status take_object(std::string_view text, const json::object& fields);
   Status take_foreign(std::string_view text, const json::object& fields);
@@ -154,6 +157,7 @@ class Parser {
 
   std::int64_t version_ = 1;  // A file without a header may be one of the first version.
   std::optional<std::string> topic_;
+  std::optional<std::string> key_separator_;
   std::optional<bool>
       is_json_;  // The first of the bare values decides whether they are JSON or lines of text.
   std::optional<bool> is_export_;

@@ -5,6 +5,7 @@
 #include "sim/cluster/commands/record_bytes.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/formats/text/utf8.h"
+#include "sim/kernel/leniency.h"
 
 namespace wt::cluster::dump {
 namespace {
@@ -50,10 +51,6 @@ Status place_waiting_records(Cluster& cluster, const controller::MetadataImage& 
   return status;
 }
 
-void warn_leniently(Kernel& kernel, const std::string& name, const std::string& sentence) {
-  kernel.warnings().add(name, sentence, kernel.now(), /*refused=*/true);
-}
-
 Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image,
                         const registry::Subjects& subjects, const Contents& contents) {
   Kernel& kernel = cluster.kernel();
@@ -83,7 +80,8 @@ Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image
     warn_leniently(
         kernel, "load.lines." + topic,
         absl::StrCat("Each whole line of the file is a value of the topic '", topic, "', although ", doubt,
-                     ". For keys, load the output of kcat -J. A JSON array of strings is loaded without this "
+                     ". For keys, pass --key-separator, or load the output of kcat -J. A JSON array of "
+                     "strings is loaded without this "
                      "warning."));
   }
   for (const auto& [topic, doubt] : contents.doubted_json) {

@@ -17,8 +17,4 @@ Status place_waiting_records(Cluster& cluster, const controller::MetadataImage& 
 Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image,
                         const registry::Subjects& subjects, const Contents& contents);
 
-// Raises a warning that strict mode lets pass, because a file that the cluster has written, or that an
-// earlier release has taken, must not lock its user out.
-void warn_leniently(Kernel& kernel, const std::string& name, const std::string& sentence);
-
 }  // namespace wt::cluster::dump

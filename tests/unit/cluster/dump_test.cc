@@ -499,4 +499,16 @@ TEST_CASE("a restart issues no id again, not even one that was issued after the 
   CHECK_THAT(second.load_error(file, R"("restart":"whole")"), Contains("has never had a topic"));
 }
 
+TEST_CASE("a key ends at the first separator of its line") {
+  DumpSim sim;
+  const std::string fields = R"("topic":"t","key_separator":"::")";
+  CHECK_THAT(sim.load_error("a::b\nc:d\n", fields),
+             Contains(R"(line 2: The line lacks the key separator "::")"));
+  CHECK_THAT(sim.load_error("a::b", R"("key_separator":"::")"), Contains("needs 'topic'"));
+  sim.load("\xEF\xBB\xBF{\"id\":1}::a::b\r\n\n::c\n d ::", fields);
+  CHECK_THAT(sim.dump(), Contains(R"("key":"{\"id\":1}","value":"a::b")") &&
+                             Contains(R"("key":"","value":"c")") && Contains(R"("key":" d ","value":"")"));
+  CHECK(warnings_of(sim).empty());
+}
+
 }  // namespace wt::dump_test

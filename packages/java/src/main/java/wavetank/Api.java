@@ -2679,6 +2679,12 @@ public final class Api {
       set("restart", restart);
       return this;
     }
+
+    /** With {@code topic}: the text between the key and the value of each line. */
+    public LoadRequest keySeparator(String keySeparator) {
+      set("key_separator", keySeparator);
+      return this;
+    }
   }
 
   public static final class DumpRequest extends ApiObject {
