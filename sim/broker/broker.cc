@@ -78,9 +78,6 @@ Found Broker::find_in(const controller::TopicState* topic, std::int32_t partitio
 }
 
 Found Broker::find(std::string_view topic, std::int32_t partition) const {
-  if (topic.find("://") != std::string_view::npos) {
-    return find_in(image().topic(controller::kafka_topic_name(topic)), partition);
-  }
   return find_in(image().topic(topic), partition);
 }
 

@@ -33,7 +33,7 @@ clients::Leadership agreed_leadership(const Cluster& cluster, std::string_view t
 // The history must know a topic under one name.
 void resolve_client_topic(const Cluster& cluster, std::string& topic) {
   if (const controller::ImagePtr image = cluster.image())
-    topic = kafka::resolve_alias(*image, topic).value_or(topic);
+    topic = kafka::resolve_alias(*image, topic, "Metadata").value_or(topic);
 }
 
 }  // namespace

@@ -212,7 +212,7 @@ void Describer::describe_topic(const std::string& name, DescribeResult& result) 
     result.error_message = named.message;
     return;
   }
-  const controller::TopicState* topic = image_.topic(controller::kafka_topic_name(name));
+  const controller::TopicState* topic = image_.topic(name);
   if (topic == nullptr) {
     result.error_code = ErrorCode::kUnknownTopicOrPartition;
     return;

@@ -108,7 +108,7 @@ void describe_all(const DescribeTopicPartitionsRequest& request, const std::vect
       response.next_cursor->partition_index = number;
       return;
     }
-    const controller::TopicState* topic = image.topic(controller::kafka_topic_name(name));
+    const controller::TopicState* topic = image.topic(name);
     if (topic == nullptr) {
       response.topics.push_back(unknown(name));
       continue;

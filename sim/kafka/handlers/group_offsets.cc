@@ -20,7 +20,7 @@ using FetchGroup = OffsetFetchRequest::OffsetFetchRequestGroup;
 using FetchedGroup = OffsetFetchResponse::OffsetFetchResponseGroup;
 
 const controller::TopicState* topic_of(const RequestContext& context, const std::string& name) {
-  return context.broker.image().topic(controller::kafka_topic_name(name));
+  return context.broker.image().topic(name);
 }
 
 // Puts the partitions of a topic behind those that `to` has for it.

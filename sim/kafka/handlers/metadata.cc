@@ -165,7 +165,7 @@ void MetadataRun::answer_one(const TopicQuestion& question, MetadataResponse& re
   }
   const std::string name = question.name.value_or("");
   if (!answered_.insert(name).second) return;
-  const controller::TopicState* topic = image_.topic(controller::kafka_topic_name(name));
+  const controller::TopicState* topic = image_.topic(name);
   if (topic != nullptr) {
     response.topics.push_back(describe(*topic, name));
     return;

@@ -20,6 +20,7 @@
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kernel/finished_by.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/leniency.h"
 #include "sim/kernel/refusals.h"
 #include "sim/kernel/sync.h"
 
@@ -70,7 +71,12 @@ struct TopicWork {
   std::string name;
   Uuid topic_id;
   std::vector<PartitionWork> partitions;
+  std::string_view spelling;
 };
+
+TopicWork work_of(const ProduceRequest::TopicProduceData& topic) {
+  return {topic.name, topic.topic_id, {}, topic.spelling.empty() ? topic.name : topic.spelling};
+}
 
 PartitionWork work_of(const ProduceRequest::PartitionProduceData& data, Version version) {
   PartitionWork work;
@@ -87,11 +93,12 @@ bool is_ascending(const std::vector<ProduceRequest::PartitionProduceData>& parti
 }
 
 // The request by topic and partition, in its order. Of twins the last one counts, in the place of the first.
-std::vector<TopicWork> sort_out(const ProduceRequest& request, Version version) {
+// With aliases, two entries for one topic are no twins: their client takes them for different topics.
+std::vector<TopicWork> sort_out(const ProduceRequest& request, Version version, bool has_aliases) {
   std::vector<TopicWork> work;
   if (request.topic_data.size() == 1 && is_ascending(request.topic_data.front().partition_data)) {
     const auto& topic = request.topic_data.front();
-    work.push_back({topic.name, topic.topic_id, {}});
+    work.push_back(work_of(topic));
     work.back().partitions.reserve(topic.partition_data.size());
     for (const auto& data : topic.partition_data) work.back().partitions.push_back(work_of(data, version));
     return work;
@@ -99,8 +106,9 @@ std::vector<TopicWork> sort_out(const ProduceRequest& request, Version version) 
   std::map<std::pair<std::string, Uuid>, std::size_t> topics;
   std::map<std::pair<std::size_t, std::int32_t>, std::size_t> places;
   for (const auto& topic : request.topic_data) {
+    if (has_aliases) topics.clear();
     const auto at = topics.emplace(std::pair(topic.name, topic.topic_id), work.size());
-    if (at.second) work.push_back({topic.name, topic.topic_id, {}});
+    if (at.second) work.push_back(work_of(topic));
     std::vector<PartitionWork>& partitions = work[at.first->second].partitions;
     for (const auto& data : topic.partition_data) {
       const auto place = places.emplace(std::pair(at.first->second, data.index), partitions.size());
@@ -153,6 +161,18 @@ std::optional<PartitionAnswer> refuse_early(const RequestContext& context, const
   if (found.lookup == Lookup::not_replica) return refused(work.index, ErrorCode::kNotLeaderOrFollower);
   if (!found.partition->settings().entry_format) return refuse_format(context, found, work.index);
   return std::nullopt;
+}
+
+std::optional<PartitionAnswer> refuse_second_name(const RequestContext& context, const broker::Found& found,
+                                                  const PartitionWork& work, std::string_view spelling) {
+  ProducerNames* const names = producer_names_of(context.service.controls());
+  if (names == nullptr || names->admit(found, work.form.header, spelling)) return std::nullopt;
+  PartitionAnswer answer = refused(work.index, ErrorCode::kInvalidTopicException);
+  answer.error_message =
+      "An idempotent producer writes to " + found.topic +
+      " under two forms of that name, so its sequence numbers collide. Use one form in each producer.";
+  warn_leniently(context.process.kernel(), "kafka.names." + found.topic, *answer.error_message);
+  return answer;
 }
 
 // One partition of the request, from its records to its answer.
@@ -429,6 +449,7 @@ std::shared_ptr<Parts> parts_of(const RequestContext& context, const std::vector
       } else {
         found = find_partition(context, topic, partition.index);
         refusal = refuse_early(context, found, partition);
+        if (!refusal) refusal = refuse_second_name(context, found, partition, topic.spelling);
         const bool admitted = partition.not_admitted == ErrorCode::kNone;
         if (!refusal && !admitted) {
           refusal = refused(partition.index, partition.not_admitted);
@@ -451,7 +472,9 @@ std::shared_ptr<Parts> parts_of(const RequestContext& context, const std::vector
 
 Task<Reply> handle_produce(RequestContext& context) {
   const auto& request = context.body<ProduceRequest>();
-  std::vector<TopicWork> work = sort_out(request, context.version());
+  const ProducerNames* const names = producer_names_of(context.service.controls());
+  std::vector<TopicWork> work =
+      sort_out(request, context.version(), names != nullptr && names->has_aliases());
   if (request.transactional_id) co_await admit_transactional(context, work);
   const std::shared_ptr<Parts> parts = parts_of(context, work);
   // Only who wants all replicas to have the records waits for a limited time. What is late may still be

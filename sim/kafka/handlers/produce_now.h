@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/broker/broker.h"
+#include "sim/kafka/server/producer_names.h"
 #include "sim/kafka/wire/single_produce.h"
 
 namespace wt::kafka {
@@ -13,6 +14,9 @@ class ProduceNow {
 
   // Whether the records would reach their partition, and that is clear. Else handle_produce() has to do it.
   bool is_possible() const;
+  bool is_admitted_by(ProducerNames& names) const {
+    return names.admit(found_, form_.header, request_.topic);
+  }
   // These say what an authorizer must allow.
   std::string_view topic() const noexcept { return found_.topic; }
   std::optional<std::string_view> transactional_id() const noexcept {

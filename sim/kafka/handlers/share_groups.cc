@@ -75,8 +75,7 @@ const char* fault_of(const ShareGroupHeartbeatRequest& request) {
 const controller::TopicState* readable_topic(const RequestContext& context, const std::string& name,
                                              ErrorCode& code) {
   const bool allowed = may_consume(context, name);
-  const controller::TopicState* topic =
-      allowed ? context.broker.image().topic(controller::kafka_topic_name(name)) : nullptr;
+  const controller::TopicState* topic = allowed ? context.broker.image().topic(name) : nullptr;
   if (topic == nullptr)
     code = allowed ? ErrorCode::kUnknownTopicOrPartition : ErrorCode::kTopicAuthorizationFailed;
   return topic;
@@ -166,7 +165,7 @@ Task<DescribedTopic> describe_offsets(RequestContext& context, const std::string
                                       const WantedTopic& wanted, const InitializedTopics& known) {
   DescribedTopic described;
   described.topic_name = wanted.topic_name;
-  if (const auto* topic = context.broker.image().topic(controller::kafka_topic_name(wanted.topic_name)))
+  if (const auto* topic = context.broker.image().topic(wanted.topic_name))
     described.topic_id = topic->topic_id;
   ErrorCode failure = ErrorCode::kNone;  // Further partitions do not wait for a coordinator again.
   for (const std::int32_t number : wanted.partitions) {
@@ -298,7 +297,7 @@ Task<Reply> handle_alter_share_group_offsets(RequestContext& context) {
       ErrorCode code = ErrorCode::kNone;
       const controller::TopicState* topic = readable_topic(context, wanted.topic_name, code);
       // Kafka tells the id even of a topic that the client may not read.
-      const auto* named = context.broker.image().topic(controller::kafka_topic_name(wanted.topic_name));
+      const auto* named = context.broker.image().topic(wanted.topic_name);
       response.responses.push_back({wanted.topic_name, named == nullptr ? Uuid() : named->topic_id, {}});
       if (topic != nullptr && !group.topics().contains(topic->topic_id))
         records.push_back(group_record(ShareTopicKey{request.group_id, topic->topic_id}, ShareTopicValue()));

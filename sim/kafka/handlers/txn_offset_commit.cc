@@ -30,8 +30,7 @@ OffsetCommitRequest offsets_of(const RequestContext& context, const TxnOffsetCom
   for (const AskedTopic& topic : asked.topics) {
     const bool by_id = context.version() >= kFirstCommitById;
     const controller::TopicState* known =
-        by_id ? context.broker.image().topic(topic.topic_id)
-              : context.broker.image().topic(controller::kafka_topic_name(topic.name));
+        by_id ? context.broker.image().topic(topic.topic_id) : context.broker.image().topic(topic.name);
     OffsetCommitRequest::OffsetCommitRequestTopic valid;
     valid.name = known == nullptr ? topic.name : known->name;
     if (known != nullptr) valid.topic_id = known->topic_id;

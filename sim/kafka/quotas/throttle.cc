@@ -107,7 +107,7 @@ struct Mutations {
 
 Mutations mutations_of(const RequestContext& context) {
   const auto existing = [&context](const std::string& name) -> std::int64_t {
-    const controller::TopicState* topic = context.broker.image().topic(controller::kafka_topic_name(name));
+    const controller::TopicState* topic = context.broker.image().topic(name);
     return topic == nullptr ? 0 : topic->partition_count();
   };
   Mutations mutations;

@@ -27,10 +27,7 @@ std::string principal_of(const ConnectionState& connection) {
 
 bool acls_allow(const controller::MetadataImage& image, const controller::AclQuestion& access,
                 std::string_view name, bool by_default) {
-  // A topic has a short and a full name, and both must meet the same ACLs.
-  const std::string resource =
-      access.type == AclResourceType::topic ? controller::kafka_topic_name(name) : std::string(name);
-  const controller::AclVerdict verdict = image.acls().decide(access, resource);
+  const controller::AclVerdict verdict = image.acls().decide(access, name);
   return verdict == controller::AclVerdict::no_acls ? by_default : verdict == controller::AclVerdict::allowed;
 }
 

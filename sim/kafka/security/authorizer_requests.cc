@@ -174,7 +174,7 @@ bool may_auto_create(const Authorizer& authorizer, const RequestContext& context
   const bool creates =
       request != nullptr && context.service.options().auto_create_topics &&
       (context.version() < kFirstMetadataWithCreationFlag || request->allow_auto_topic_creation) &&
-      context.broker.image().topic(controller::kafka_topic_name(topic)) == nullptr;
+      context.broker.image().topic(topic) == nullptr;
   return !creates || authorizer.allows_on_cluster(Op::create) ||
          authorizer.check(Op::create, Type::topic, topic);
 }
@@ -184,7 +184,7 @@ TopicSet undeletable_topics(const Authorizer& authorizer, const RequestContext& 
                             const DeleteTopicsRequest& request) {
   TopicSet denied;
   const auto check_by_name = [&](const std::string& name) {
-    const bool exists = context.broker.image().topic(controller::kafka_topic_name(name)) != nullptr;
+    const bool exists = context.broker.image().topic(name) != nullptr;
     const bool is_visible = authorizer.allows(Op::describe, Type::topic, name);
     if (((exists || !is_visible) && !authorizer.check(Op::remove, Type::topic, name)) ||
         !authorizer.check(Op::describe, Type::topic, name))

@@ -87,10 +87,12 @@ class ApiCaps {
 
 class CoordinatorWatcher;
 class MutationQuotas;
+class ProducerNames;
 
 struct Controls {
   std::shared_ptr<MutationQuotas>
-      mutation_quotas;  // They apply across brokers, and are created on first use.
+      mutation_quotas;                            // They apply across brokers, and are created on first use.
+  std::shared_ptr<ProducerNames> producer_names;  // See producer_names_of().
   RequestLog requests;
   // The subjects of client certificates wait here until a broker handles the connection's first request.
   std::map<std::uint64_t, std::string> certificate_subjects;

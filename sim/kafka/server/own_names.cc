@@ -1,6 +1,7 @@
 #include "sim/kafka/server/own_names.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/metadata.h"
+#include "sim/kafka/wire/messages/produce.h"
 
 namespace wt::kafka {
 namespace {
@@ -38,13 +40,23 @@ bool is_topic_resource(const Table& table, const void* object) {
   return false;
 }
 
+// Fault rules ignore some names, such as those of a streams topology, so these lack the mark.
+bool names_topic(const Table& table, const Field& field) {
+  static constexpr auto kUnmarked =
+      std::to_array<std::string_view>({"topic", "topic_name", "subscribed_topic_names", "source_topics",
+                                       "repartition_sink_topics", "sink_topic"});
+  const std::string_view name = field.name;
+  if (field.entity == Entity::topic || std::ranges::count(kUnmarked, name) > 0) return true;
+  return name == "name" && std::string_view(table.all().back().name) == "topic_configs";
+}
+
 // Every name of a topic in a message.
 void rename_topics(const Table& table, void* object, Version version, const Rename& rename) {
   const bool is_resource = is_topic_resource(table, object);
   for (const Field& field : table.all()) {
     const void* value = field.versions.contains(version) ? schema::value_of(field, object) : nullptr;
     const bool is_name = field.type == FieldType::kString &&
-                         (field.entity == Entity::topic ||
+                         (names_topic(table, field) ||
                           (is_resource && std::string_view(field.name).starts_with("resource_name")));
     if (value == nullptr || (!is_name && field.type != FieldType::kStruct)) continue;
     const auto visit = [&](void* one) {
@@ -96,7 +108,9 @@ bool OwnNames::are_needed(const ConnectionState& client, const controller::Metad
   if (frame.text().find('/') == std::string_view::npos && frame.text().find('.') == std::string_view::npos)
     return false;
   bool has_alias = false;
-  const Rename look = [&](std::string& name) { has_alias = has_alias || resolve_alias(image, name); };
+  const Rename look = [&](std::string& name) {
+    has_alias = has_alias || resolve_alias(image, name, request.api->name);
+  };
   rename_topics(request.body.table(), request.body.object(), request.version(), look);
   if (const auto* const join = request.body.get<JoinGroupRequest>();
       join != nullptr && join->protocol_type == "consumer") {
@@ -116,7 +130,8 @@ OwnNames::OwnNames(ConnectionState& client, const broker::Broker& broker) : clie
 
 std::string OwnNames::resolved(const std::string& name) const {
   const std::string own = name.find('/') == std::string::npos ? name_space_ + name : name;
-  return broker_.image().topic(own) != nullptr ? own : resolve_alias(broker_.image(), name).value_or(own);
+  return broker_.image().topic(own) != nullptr ? own
+                                               : resolve_alias(broker_.image(), name, api_).value_or(own);
 }
 
 void OwnNames::take(std::string& name) {
@@ -145,6 +160,10 @@ void OwnNames::give(std::string& name) const {
 }
 
 void OwnNames::resolve(Request& request) {
+  api_ = request.api->name;
+  if (auto* const produce = request.body.get<ProduceRequest>()) {
+    for (auto& topic : produce->topic_data) topic.spelling = topic.name;
+  }
   const Rename rename = [this](std::string& name) { take(name); };
   rename_topics(request.body.table(), request.body.object(), request.version(), rename);
   rename_in_group(request.body, rename);

@@ -33,6 +33,7 @@ class OwnNames {
 
   ConnectionState& client_;  // It remembers the last alias of each topic, for requests that name none.
   const broker::Broker& broker_;
+  std::string_view api_;
   std::string name_space_;  // "persistent://tenant/namespace/", or empty
   std::map<std::string, std::vector<std::string>>
       spellings_;  // Those of this request in their order, by topic.

@@ -20,6 +20,7 @@
 #include "sim/kafka/server/member_voices.h"
 #include "sim/kafka/server/outcomes.h"
 #include "sim/kafka/server/own_names.h"
+#include "sim/kafka/server/producer_names.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
@@ -306,6 +307,7 @@ bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connecti
   if (!request || !takes(kProduceKey, request->version) || !stream.open()) return false;
   ProduceNow produce(broker_, *request);
   if (!produce.is_possible() || !is_permitted(connection, produce)) return false;
+  if (!produce.is_admitted_by(*producer_names_of(controls))) return false;
   process_.trace("kafka.request"_label, connection.id, call_of(kProduceKey, request->version),
                  static_cast<std::uint32_t>(request->correlation_id));
   Slice answer = produce.carry_out(connection.id, scratch_);
@@ -356,8 +358,10 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
     co_return false;
   }
   std::optional<OwnNames> own_names;
-  if (OwnNames::are_needed(connection, broker_.image(), *request, frame))
+  if (OwnNames::are_needed(connection, broker_.image(), *request, frame)) {
     own_names.emplace(connection, broker_).resolve(*request);
+    if (ProducerNames* const names = producer_names_of(service_.controls())) names->note_alias();
+  }
   const OwnNames* const in_answer = own_names ? &*own_names : nullptr;
   const std::string_view client_id =
       request->header.client_id ? std::string_view(*request->header.client_id) : std::string_view();

@@ -7,29 +7,40 @@
 namespace wt::kafka {
 namespace {
 
-std::optional<controller::TopicName> parse_dotted_name(std::string_view name) {
-  const std::size_t first = name.find('.');
-  const std::size_t second = first == std::string_view::npos ? first : name.find('.', first + 1);
-  if (second == std::string_view::npos) return std::nullopt;
-  std::string path(name);
-  path[first] = path[second] = '/';
-  return controller::parse_topic_name(path);
+// Tenants and namespaces may have dots in their names too.
+std::optional<std::string> find_dotted_topic(const controller::MetadataImage& image, std::string_view name) {
+  constexpr std::size_t kMostDots = 6;
+  std::vector<std::size_t> dots;
+  for (std::size_t at = name.find('.'); at != std::string_view::npos && dots.size() < kMostDots;
+       at = name.find('.', at + 1))
+    dots.push_back(at);
+  for (std::size_t second = 1; second < dots.size(); ++second) {
+    for (std::size_t first = 0; first < second; ++first) {
+      std::string path(name);
+      path[dots[first]] = path[dots[second]] = '/';
+      if (const auto* const topic = image.topic(controller::kafka_topic_name(path))) return topic->name;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
-std::optional<std::string> resolve_alias(const controller::MetadataImage& image, std::string_view name) {
+std::optional<std::string> resolve_alias(const controller::MetadataImage& image, std::string_view name,
+                                         std::string_view api) {
   if (name.find_first_of("./") == std::string_view::npos || image.topic(name) != nullptr) return std::nullopt;
-  const bool is_path = name.find('/') != std::string_view::npos;
-  const std::optional<controller::TopicName> parsed =
-      is_path ? controller::parse_topic_name(name) : parse_dotted_name(name);
-  if (!parsed) return std::nullopt;
-  std::string resolved = parsed->kafka();
-  const std::string name_space = controller::namespace_resource(parsed->tenant + "/" + parsed->name_space);
-  const bool is_known = image.topic(resolved) != nullptr ||
-                        (is_path && controller::find_policies(image, name_space) != nullptr);
-  if (!is_known || resolved == name) return std::nullopt;
-  return resolved;
+  if (name.find('/') == std::string_view::npos) return find_dotted_topic(image, name);
+  const bool is_of_kop = name.find("://") == std::string_view::npos;
+  const std::optional<controller::TopicName> parsed = controller::parse_topic_name(name);
+  // The prefix of an ACL may end before the topic's own name.
+  if (!parsed && is_of_kop && api.ends_with("Acls")) return "persistent://" + std::string(name);
+  if (!parsed || parsed->kafka() == name) return std::nullopt;
+  // Metadata would create a topic for a name that is only a mistake to Kafka.
+  if (is_of_kop && api == "Metadata" && image.topic(parsed->kafka()) == nullptr &&
+      controller::find_policies(
+          image, controller::namespace_resource(parsed->tenant + "/" + parsed->name_space)) == nullptr)
+    return std::nullopt;
+  return parsed->kafka();
 }
 
 std::vector<std::string> spellings_of(std::string_view name) {

@@ -11,9 +11,10 @@
 
 namespace wt::kafka {
 
-// Returns the name in the metadata, if `name` is another one for it. KoP's form needs an existing namespace.
-// The dotted form needs an existing topic, and yields to a topic that has this very name.
-std::optional<std::string> resolve_alias(const controller::MetadataImage& image, std::string_view name);
+// Returns the name in the metadata, if `name` is another one for it in a request to that API. The dotted form
+// needs an existing topic, and yields to a topic that has this very name.
+std::optional<std::string> resolve_alias(const controller::MetadataImage& image, std::string_view name,
+                                         std::string_view api);
 
 // Returns the full name, KoP's form and the dotted form, or nothing for an invalid name.
 std::vector<std::string> spellings_of(std::string_view name);

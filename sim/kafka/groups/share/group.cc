@@ -94,7 +94,7 @@ std::int64_t ShareGroup::review_topics(const Members& members, std::vector<Group
   for (const auto& [id, member] : members) names.insert(member.topics.begin(), member.topics.end());
   std::uint64_t hash = 0;
   for (const std::string_view name : names) {
-    const controller::TopicState* topic = shard_.image().topic(controller::kafka_topic_name(name));
+    const controller::TopicState* topic = shard_.image().topic(name);
     if (topic == nullptr) continue;
     hash = fold64(fold64(hash, topic->topic_id.low()), static_cast<std::uint64_t>(topic->partition_count()));
     if (initialized(topic->topic_id) < topic->partition_count())
@@ -120,7 +120,7 @@ void ShareGroup::assign(Members& members) const {
   }
   InitializedTopics assignable;
   for (const auto& [name, all] : subscribers) {
-    const controller::TopicState* topic = shard_.image().topic(controller::kafka_topic_name(name));
+    const controller::TopicState* topic = shard_.image().topic(name);
     const std::int32_t count = topic == nullptr ? 0 : initialized(topic->topic_id);
     if (count <= 0) continue;
     const std::int32_t end = assignable[topic->topic_id] = std::min(count, topic->partition_count());
@@ -186,7 +186,7 @@ ShareGroupHeartbeatResponse ShareGroup::heartbeat(const Caller& caller,
   member.assignment = member.target;
   std::erase_if(member.assignment, [this, &member](const ShareMemberValue::Topic& topic) {
     return std::ranges::none_of(member.topics, [this, &topic](const std::string& name) {
-      const controller::TopicState* subscribed = shard_.image().topic(controller::kafka_topic_name(name));
+      const controller::TopicState* subscribed = shard_.image().topic(name);
       return subscribed != nullptr && subscribed->topic_id == topic.topic_id;
     });
   });

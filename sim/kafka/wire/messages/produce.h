@@ -23,6 +23,7 @@ struct ProduceRequest {
     std::string name;
     Uuid topic_id;
     std::vector<PartitionProduceData> partition_data;
+    std::string spelling;  // The broker notes the name here before it resolves aliases.
     WT_HAS_TABLE;
   };
   std::optional<std::string> transactional_id;
