@@ -17,6 +17,21 @@ Conversion attempt(const Transcript& transcript, const std::set<Detail>& left_ou
   return conversion;
 }
 
+struct Observed {
+  std::vector<Trouble> troubles;
+  FiredFaults faults;
+};
+
+Observed observe_scenario(const scenario::Scenario& written) {
+  const StatusOr<scenario::Scenario> read = scenario::parse_scenario(scenario::to_text(written));
+  if (!read.ok()) return {};
+  clients::History history;
+  scenario::SimulatedStage stage(scenario::simulated_options(*read), history);
+  RunTroubles troubles(stage.cluster());
+  scenario::play(*read, stage, history, scenario::Story::left_out);
+  return {troubles.finish(), troubles.faults()};
+}
+
 }  // namespace
 
 std::string find_difference(const scenario::Scenario& written, const Transcript& transcript) {
@@ -31,15 +46,8 @@ std::string find_difference(const scenario::Scenario& written, const Transcript&
 }
 
 std::vector<std::string> missing_troubles(const scenario::Scenario& written, const Transcript& transcript) {
-  const StatusOr<scenario::Scenario> read = scenario::parse_scenario(scenario::to_text(written));
-  std::vector<Trouble> own;
-  if (read.ok() && !transcript.troubles.empty()) {
-    clients::History history;
-    scenario::SimulatedStage stage(scenario::simulated_options(*read), history);
-    RunTroubles troubles(stage.cluster());
-    scenario::play(*read, stage, history, scenario::Story::left_out);
-    own = troubles.finish();
-  }
+  if (transcript.troubles.empty()) return {};
+  std::vector<Trouble> own = observe_scenario(written).troubles;
   std::vector<std::string> missing;
   for (const Trouble& recorded : transcript.troubles) {
     if (recorded.error == kAdvice) continue;
@@ -59,11 +67,15 @@ std::vector<std::string> missing_troubles(const scenario::Scenario& written, con
 }
 
 std::int64_t dropped_faults(const Conversion& conversion, const Transcript& transcript) {
-  return std::ranges::count_if(transcript.actions, [&conversion](const Action& action) {
-    const bool is_fault = action.adds_hold ||
-                          (action.kind == Action::Kind::hit && conversion.left_out.contains(kOriginalRules));
-    return is_fault && action.needs && conversion.left_out.contains(*action.needs);
-  });
+  const std::int64_t left_out =
+      std::ranges::count_if(transcript.actions, [&conversion](const Action& action) {
+        const bool is_fault = action.adds_hold || (action.kind == Action::Kind::hit &&
+                                                   conversion.left_out.contains(kOriginalRules));
+        return is_fault && action.needs && conversion.left_out.contains(*action.needs);
+      });
+  if (left_out > 0 || transcript.faults.empty()) return left_out;
+  const FiredFaults fired = observe_scenario(conversion.scenario).faults;
+  return std::ranges::count_if(transcript.faults, [&fired](const auto& one) { return !fired.contains(one); });
 }
 
 Conversion convert(const Transcript& transcript) {

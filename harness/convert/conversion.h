@@ -20,7 +20,7 @@ Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& 
 std::string find_difference(const scenario::Scenario& written, const Transcript& transcript);
 // Runs the scenario, and returns the sentences of the recording's diagnosis that its own lacks.
 std::vector<std::string> missing_troubles(const scenario::Scenario& written, const Transcript& transcript);
-// Counts the faults that fired in the recording and that the scenario leaves out.
+// Counts the faults that fired in the recording and that the scenario leaves out or never reaches.
 std::int64_t dropped_faults(const Conversion& conversion, const Transcript& transcript);
 // Keeps as many details as it can.
 Conversion convert(const Transcript& transcript);

@@ -4,6 +4,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <array>
 
 #include "harness/convert/loads.h"
 #include "sim/cluster/commands/rule_names.h"
@@ -30,6 +31,14 @@ json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAc
   if (const DurationNs delay_ns = step != nullptr ? step->delay_ns : rule.delay_ns; delay_ns > 0)
     call["delay_us"] = delay_ns / kMicrosecond_ns;
   return call;
+}
+
+bool is_inside_write(std::string_view point) {
+  static constexpr auto kPrefixes = std::to_array<std::string_view>(
+      {"append.", "broker.derived.", "metadata.cas", "objects.put", "ledgers.add", "disk.",
+       "replica.appended", "replica.hw.", "txn.", "pulsar.txn."});
+  return std::ranges::any_of(kPrefixes,
+                             [point](std::string_view prefix) { return point.starts_with(prefix); });
 }
 
 Records records_of_send(const json::object& call, const std::string& topic) {
@@ -115,6 +124,7 @@ ActionRef Draft::append(Action action) {
 
 ActionRef Draft::add(Action action) {
   catch_up();
+  unfinished_.reset();
   for (const auto& [operation, command] : pending_) command->is_background = true;
   for (const auto& [rule, detail] : holds_) {
     const auto state = cluster().rules().state(rule);
@@ -183,6 +193,10 @@ ActionRef Draft::begin(Action action, ConnectionId connection) {
   action.has_effect = false;
   const auto added = add(std::move(action));
   open_.push_back({added, connection});
+  for (const auto& [rule, command] : rules_) {
+    const auto state = command->has_effect ? std::nullopt : cluster().rules().state(rule);
+    if (state) open_.back().passes[rule] = state->passes;
+  }
   return added;
 }
 
@@ -195,6 +209,8 @@ void Draft::close(ActionRef action) {
     action->begin_ns = action->end_ns;
     transcript_.actions.splice(transcript_.actions.end(), transcript_.actions, action);
   }
+  if (action->kind == Action::Kind::end_transaction || action->kind == Action::Kind::send)
+    unfinished_ = *open;
   open_.erase(open);
   last_closed_ = action;
 }
@@ -202,6 +218,7 @@ void Draft::close(ActionRef action) {
 void Draft::confirm(ActionRef action) {
   close(action);
   action->has_effect = true;
+  if (unfinished_ && unfinished_->action == action && action->kind == Action::Kind::send) unfinished_.reset();
 }
 
 void Draft::refuse(ActionRef action, const std::string& error) {
@@ -248,16 +265,23 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   // One request can hold several actions. A rule that has no such request before it meets the next one.
   auto first = open_.end();
   if (!open_.empty()) first = std::ranges::find(open_, open_.back().connection, &Open::connection);
+  const bool is_aftermath = open_.empty() && unfinished_ && is_inside_write(state->rule.point);
   const bool holds = action == FaultAction::hold || action == FaultAction::pause_client;
   const bool is_arrival =
       point_hash == "kafka.request.received"_point.hash || point_hash == "pulsar.command.received"_point.hash;
   for (auto open = first; holds && is_arrival && open != open_.end(); ++open) open->is_held = true;
   const bool holds_response =
       point_hash == "kafka.request.answered"_point.hash || point_hash == "pulsar.command.answered"_point.hash;
-  if (action == FaultAction::hold && !is_arrival && !holds_response)
-    return keep_hold(rule, state->rule.point);
+  if (action == FaultAction::hold && !is_arrival && !holds_response) {
+    transcript_.faults.emplace(point_hash, action);
+    keep_hold(rule, state->rule.point);
+    if (is_aftermath && holds_.contains(rule) && !unfinished_->action->has_effect)
+      unfinished_->action->held_by = holds_[rule];
+    return;
+  }
   // The order of the steps and `remove_client` express these.
   if (holds || action == FaultAction::kill_client || action == FaultAction::kill_client_after) return;
+  transcript_.faults.emplace(point_hash, action);
   const Detail detail =
       add_detail("The fault " + std::string(fault_action_name(action)) + " at " + state->rule.point);
   if (fault_action_name(action).starts_with("crash")) crash_ = detail;
@@ -276,7 +300,17 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   }
   if (first != open_.end()) struck = first->action;
   for (auto open = first; open != open_.end(); ++open) open->action->needs = detail;
+  const Open* cause = first == open_.end() ? nullptr : &*first;
+  if (!struck && is_aftermath) {
+    cause = &*unfinished_;
+    struck = cause->action;
+    cause->action->needs = detail;
+  }
   if (!struck) return;
+  // One write passes some points several times.
+  if (cause != nullptr && cause->passes.contains(rule) && state->hits == 1 &&
+      is_inside_write(state->rule.point) && state->passes > cause->passes.at(rule) + 1)
+    hit->call["skip"] = state->passes - cause->passes.at(rule) - 1;
   hit->begin_ns = hit->end_ns = (*struck)->begin_ns;
   transcript_.actions.splice(*struck, transcript_.actions, hit);
 }

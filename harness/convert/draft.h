@@ -63,6 +63,7 @@ class Draft {
     ActionRef action;
     ConnectionId connection = 0;
     bool is_held = false;
+    std::map<RuleId, std::uint64_t> passes{};  // Those of each rule before the action.
   };
   ActionRef append(Action action);
   void close(ActionRef action);
@@ -80,6 +81,9 @@ class Draft {
   std::map<std::size_t, std::set<ConnectionId>> connections_;
   std::vector<Open> open_;
   std::optional<ActionRef> last_closed_;
+  // The latest action, if the cluster may work on after its response: on a transaction's markers, or on the
+  // recovery of a failed append.
+  std::optional<Open> unfinished_;
   std::optional<ActionRef> executing_;
   std::map<std::uint64_t, ActionRef> pending_;  // By operation.
   std::map<ConnectionId, ActionRef> requests_;

@@ -1,8 +1,9 @@
-// Collects the diagnosis of a run, so that a scenario can be compared with its recording.
+// Collects the diagnosis and the faults of a run, so that a scenario can be compared with its recording.
 #pragma once
 
 #include <vector>
 
+#include "harness/convert/transcript.h"
 #include "harness/timeline/timeline.h"
 
 namespace wt::harness::convert {
@@ -18,10 +19,13 @@ class RunTroubles final : public TraceObserver {
   ~RunTroubles() override { cluster_.kernel().trace().unobserve(this); }
 
   void on_record(const TraceRecord& record) override {
+    if (record.label->hash == ("fault.hit"_label).hash())
+      faults_.emplace(record.b, static_cast<FaultAction>(record.c));
     if (record.label->hash != ("cluster.command"_label).hash() || record.a != hash_text("reset")) return;
     collect();
     timeline_.forget_troubles();
   }
+  const FiredFaults& faults() const noexcept { return faults_; }
   // Returns the troubles at the end, and those that each reset has met.
   std::vector<Trouble> finish() {
     if (!cluster_.kernel().finding()) collect();
@@ -36,6 +40,7 @@ class RunTroubles final : public TraceObserver {
   cluster::Cluster& cluster_;
   Timeline timeline_;
   std::vector<Trouble> troubles_;
+  FiredFaults faults_;
 };
 
 }  // namespace wt::harness::convert

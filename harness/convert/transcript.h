@@ -13,6 +13,7 @@
 #include "harness/journal/reader.h"
 #include "harness/timeline/trouble.h"
 #include "sim/clients/record_headers.h"
+#include "sim/faults/rules.h"
 
 namespace wt::harness::convert {
 
@@ -95,12 +96,15 @@ inline bool is_rest_request(std::string_view command) {
   return command == "registry_request" || command == "pulsar_admin_request";
 }
 
+using FiredFaults = std::set<std::pair<std::uint64_t, FaultAction>>;  // Each has the hash of its point.
+
 struct Transcript {
   json::object cluster;
   std::vector<Client> clients;
   std::list<Action> actions;
   std::vector<std::string> details;  // Each sentence says what a scenario without that detail lacks.
   std::set<std::string> notes;       // Each sentence names something that no scenario can express.
+  FiredFaults faults;                // Those that need a rule, because no step expresses them.
   std::optional<Detail> consumer_schemas;
   bool has_real_clients = false;
   std::string problem;  // It says why the recording is partial.

@@ -11,6 +11,7 @@ function(add_conversions name labels class)
 endfunction()
 
 add_conversions(recordings "scenario;merge" Recordings)
+add_conversions(fault_points "interop;registry;clients" FaultPoints)
 if(NOT TARGET rdkafka_services OR NOT TARGET process_billing)
   return()
 endif()

@@ -1,6 +1,7 @@
 """Runs `wavetank convert` on recordings of real clients, and runs the scenarios that it writes."""
 import base64
 import gzip
+import itertools
 import json
 import os
 import re
@@ -226,16 +227,81 @@ class Recordings(Conversions):
         self.assertEqual((self.folder / "run.wtj").read_bytes(), whole)
 
 
+def python_with_confluent_kafka():
+    sys.path.append(str(TESTS / "interop"))  # for the modules that clients.py imports
+    clients = runpy.run_path(str(TESTS / "interop/clients.py"))
+    try:
+        return clients["CLIENTS"]["confluent_kafka"].prepare("confluent_kafka")[0]
+    except clients["CannotBeHad"] as reason:
+        raise unittest.SkipTest(str(reason)) from None
+
+
+class FaultPoints(Conversions):
+    def points(self, *prefixes):
+        names = re.findall(r'WT_FAULT_POINT\("(.*?)"', (TESTS.parent / "sim/faults/points.inc").read_text())
+        points = [name for name in names if name.startswith(prefixes)]
+        self.assertTrue(points)
+        return itertools.product(points, ("crash", "hold"))
+
+    def assert_converted(self, point, action, log):
+        """A scenario passes only if each of its rules fires."""
+        text = self.convert("run.wtj")
+        self.assertIn(f'point: "{point}" action: "{action}"', text)
+        self.assertEqual(re.findall(r'value: "(.*?)"', text.split("read_records")[1]), log)
+
+    def check_kafka(self, kind, *prefixes, log_kind="shared"):
+        python = python_with_confluent_kafka()
+        for point, action in self.points(*prefixes):
+            with self.subTest(point=point, action=action, kind=kind):
+                self.wavetank("serve", "--topic", "orders", "--set", "transaction.state.log.num.partitions=1",
+                              "--log-kind", log_kind, "--record", "run.wtj", "--",
+                              python, "-B", TESTS / "convert/fault_points.py", point, action, kind)
+                log = json.loads((self.folder / "log.json").read_text())
+                self.assertIn(log.count("tea"), (1, 2) if kind == "plain" else (1,))
+                story = self.wavetank("inspect", "--story", "run.wtj")
+                self.assertEqual("stored a duplicate" in story.stdout + story.stderr, log.count("tea") == 2)
+                self.assert_converted(point, action, log)
+
+    def test_append(self):
+        for kind in ("plain", "idempotent"):
+            self.check_kafka(kind, "kafka.produce.", "append.", "broker.derived.")
+
+    def test_replicated_append(self):
+        self.check_kafka("idempotent", "disk.write", "replica.appended", "replica.hw.", log_kind="replicated")
+
+    def test_commit(self):
+        self.check_kafka("transactional", "txn.", "append.", "broker.derived.")
+
+    def test_pulsar_commit(self):
+        """Python's client has no transactions, so simulated ones are recorded."""
+        for point, action in self.points("pulsar.txn."):
+            client = "mail" if "acks" in point else "shop"
+            work = "acknowledge" if client == "mail" else "send"
+            with self.subTest(point=point, action=action):
+                (self.folder / "in.textproto").write_text(f"""
+                    step {{ create_topic {{ name: "orders" }} }}
+                    step {{ write_records {{ topic: "orders" record {{ value: "tea" }} }} }}
+                    step {{ add_client {{ name: "shop" pulsar_producer {{
+                        topic: "orders" transaction_timeout_ms: 60000 }} }} }}
+                    step {{ add_client {{ name: "mail" pulsar_consumer {{
+                        topic: "orders" subscription: "mail" transaction_timeout_ms: 60000 }} }} }}
+                    step {{ poll {{ client: "mail" count: 1 }} }}
+                    step {{ begin_transaction {{ client: "{client}" }} }}
+                    step {{ {work} {{ client: "{client}" value: "tea" }} }}
+                    step {{ name: "fault" add_rule {{ point: "{point}" action: "{action}" once: true }} }}
+                    step {{ name: "end" background: true may_fail: true commit_transaction {{ client: "{client}" }} }}
+                    step {{ advance {{ ms: 1000 }} }}
+                    step {{ move_leader {{ topic: "orders" }} }}
+                    step {{ remove_rule {{ rule: "fault" }} }}
+                    step {{ advance {{ ms: 30000 }} }}""")
+                self.wavetank("run", "--record", "run.wtj", "in.textproto")
+                self.assert_converted(point, action, ["tea"] * (2 if work == "send" else 1))
+
+
 class Services(Conversions):
     def record_trouble(self, *trouble):
-        sys.path.append(str(TESTS / "interop"))  # for the modules that clients.py imports
-        clients = runpy.run_path(str(TESTS / "interop/clients.py"))
-        try:
-            python = clients["CLIENTS"]["confluent_kafka"].prepare("confluent_kafka")[0]
-        except clients["CannotBeHad"] as reason:
-            self.skipTest(str(reason))
         self.wavetank("serve", "--topic", "orders", "--topic", "payments", "--record", "run.wtj", "--",
-                      python, "-B", TESTS / "convert/troubles.py", *trouble)
+                      python_with_confluent_kafka(), "-B", TESTS / "convert/troubles.py", *trouble)
 
     def test_does_not_call_a_consumer_silent_whose_records_are_shrunk_away(self):
         self.record_trouble("two_readers")
@@ -250,12 +316,9 @@ class Services(Conversions):
                 self.assertIn(text, self.convert("run.wtj"))
 
     def test_keeps_the_append_of_a_stale_leader(self):
-        for point in ("append.wal.durable", "append.head.before", "append.head.committed"):
-            for is_idempotent in ("true", "false"):
-                with self.subTest(point=point, is_idempotent=is_idempotent):
-                    self.record_trouble("stale_leader", point, "enable.idempotence", is_idempotent)
-                    self.assert_in_order(self.convert("run.wtj"), point, '"tea"', "move_leader", '"jam"',
-                                         "release_rule")
+        self.record_trouble("stale_leader", "append.head.before", "enable.idempotence", "true")
+        self.assert_in_order(self.convert("run.wtj"), "append.head.before", '"tea"', "move_leader", '"jam"',
+                             "release_rule")
 
     def test_says_that_a_fault_is_dropped(self):
         self.record_trouble("stale_leader", "append.head.before", "acks", "0")
