@@ -4,6 +4,7 @@
 #include "sim/kafka/transactions/peer_requests.h"
 #include "sim/kafka/transactions/shard.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/leniency.h"
 #include "sim/kernel/probe.h"
 
 namespace wt::kafka {
@@ -53,6 +54,12 @@ void TransactionShard::send_markers(const std::shared_ptr<Ending>& ending) {
     WT_PROBE(left->second != kNotAsked && left->second != state->leader_epoch, "marker.follows_new_leader");
     // A broker that has come back leads under another epoch, and knows nothing of what it was asked.
     const bool asked = state->leader_epoch == left->second;
+    if (!asked && state->leader < 0)
+      warn_of_difference(
+          process_.kernel(), "leaderless_marker",
+          "The transaction of '" + ending->id + "' waits for a leader of " + topic->name + "-" +
+              std::to_string(left->first.number) +
+              ". Kafka 4.4 would complete it without that marker, and leave its records open.");
     if (!asked && state->leader >= 0) by_leader[state->leader].push_back({left->first, state->leader_epoch});
     left->second = state->leader_epoch;
     ++left;

@@ -102,18 +102,33 @@ SubscriptionStats collect_subscription(Subscription& subscription, const broker:
   return stats;
 }
 
-// Adds what is of the same client, else appends it.
+bool same_protocol(const ProducerStats& one, const ProducerStats& other) {
+  return one.is_of_kafka == other.is_of_kafka;
+}
+bool same_protocol(const ConsumerStats&, const ConsumerStats&) {
+  return true;
+}
+
+// Adds what is of the same client. A client without a name of its own gets another one on each partition, so
+// the rest are paired in their order, as on a real broker.
 template <class Stats, class Add>
 void merge(std::vector<Stats>& into, const std::vector<Stats>& from, Add&& add) {
-  for (const Stats& other : from) {
-    const auto same = std::find_if(
-        into.begin(), into.end(), [&other](const Stats& candidate) { return same_client(candidate, other); });
-    if (same != into.end()) {
-      add(*same, other);
-    } else {
-      into.push_back(other);
-      into.back().client = {};
+  std::vector<bool> is_paired(into.size());
+  const auto pair = [&](const Stats& other, bool by_name) {
+    for (std::size_t i = 0; i < is_paired.size(); ++i) {
+      if (is_paired[i] || !(by_name ? same_client(into[i], other) : same_protocol(into[i], other))) continue;
+      is_paired[i] = true;
+      add(into[i], other);
+      return true;
     }
+    return false;
+  };
+  std::vector<const Stats*> rest;
+  for (const Stats& other : from) {
+    if (!pair(other, true)) rest.push_back(&other);
+  }
+  for (const Stats* const other : rest) {
+    if (!pair(*other, false)) into.emplace_back(*other).client = {};
   }
 }
 
@@ -363,6 +378,7 @@ TopicStats collect_stats(const Topic& topic, TimeNs since_ns, TimeNs now_ns) {
   stats.in.total = topic.received();
   stats.last_publish_ms = to_ms(topic.last_publish_ns());
   stats.deduplicates = topic.limits().deduplicates;
+  stats.topic_epoch = topic.producer_epoch();
   if (topic.limits().size.is_set()) stats.quota_bytes = topic.limits().size.limit;
   if (topic.limits().age.is_set()) stats.quota_s = topic.limits().age.limit;
   stats.times_limited = topic.throttles().times_limited();
@@ -462,6 +478,7 @@ void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWrite
   out.member("oldestBacklogMessageAgeSeconds", stats.oldest_age_s);
   out.member("publishRateLimitedTimes", stats.times_limited)
       .member("msgChunkPublished", stats.in.total.chunks > 0);
+  if (stats.topic_epoch) out.member("topicEpoch", *stats.topic_epoch);
   out.member("deduplicationStatus", stats.deduplicates ? "Enabled" : "Disabled");
   if (!stats.owner.empty()) out.member("ownerBroker", stats.owner);
 }

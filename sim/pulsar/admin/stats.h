@@ -103,6 +103,7 @@ struct TopicStats {
   std::map<std::string, SubscriptionStats> subscriptions;
   std::string owner;
   bool deduplicates = false;
+  std::optional<std::uint64_t> topic_epoch;
 
   // Of another partition. Clients of one name are one, and so are Kafka's producers.
   void add(const TopicStats& other);

@@ -161,14 +161,17 @@ Task<http::Response> skip_some(Admin& admin, const Call& call) {
   co_return response;
 }
 
-// What was appended before the time counts as acknowledged. False when there is no such message.
+// What was appended before the time counts as acknowledged. If there is no such message, a real broker still
+// reports success for a backlog that is long or has no consumer.
 Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, std::int64_t age_s) {
   const std::int64_t now_ms = to_ms(admin.process().now());
   const std::int64_t before_ms = now_ms - std::clamp(age_s, -now_ms, now_ms) * 1000;
   const std::int64_t kept =
       co_await first_appended(admin.process(), topic->shared_partition(),
                               static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
-  co_return subscription->expire(kept);
+  constexpr std::int64_t kLongBacklog = 1000;
+  co_return subscription->expire(kept) ||
+      subscription->backlog() >= (subscription->consumers().empty() ? 1 : kLongBacklog);
 }
 
 http::Response nothing_expired(const Call& call, const std::string& subscription) {

@@ -2,6 +2,7 @@
 #include "sim/controller/names.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/policies/policies.h"
 #include "sim/pulsar/topics/topic_properties.h"
@@ -274,6 +275,11 @@ Task<http::Response> delete_partitioned(Admin& admin, const Call& call) {
   if (place.standing == TopicStanding::present)
     co_return refuse(412, "Partitioned Topic Name should not contain '-partition-'");
   if (place.partitions == 0) co_return refuse(404, "Topic " + call.topic() + " not found.");
+  if (place.standing == TopicStanding::in_memory && !call.flag("force"))
+    warn_of_difference(
+        admin.process().kernel(), "non_persistent_deletion",
+        "The topic " + call.topic() +
+            " is deleted without a look at its clients. Pulsar would refuse that while any is connected.");
   if (place.standing == TopicStanding::in_memory) co_return co_await keep_partitions(admin, call, 0);
   const Uuid topic_id = place.topic->topic_id;
   if (!call.flag("force")) {

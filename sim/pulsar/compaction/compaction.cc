@@ -5,6 +5,8 @@
 
 #include "sim/faults/points.h"
 #include "sim/formats/crc32c.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/compaction/survivors.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/topic.h"
@@ -18,6 +20,22 @@ constexpr std::int32_t kErasedAtOnce = 1000;
 
 bool is_transient(const Status& status) {
   return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kDeadlineExceeded;
+}
+
+void warn_of_survivor(Kernel& kernel, const std::string& topic, const formats::PulsarView& view) {
+  if (!view.is_chunk && view.message_count == 1) return;
+  const auto message = formats::read_pulsar_payload(view.payload);
+  if (!message.ok()) return;
+  if (view.is_chunk && message->metadata.partition_key) {
+    warn_of_difference(
+        kernel, "compacted_chunks",
+        "The compaction of " + topic + " keeps a message in chunks. Pulsar 4.2 would lose it.");
+  } else if (!view.is_chunk && !message->metadata.encryption_keys.empty()) {
+    warn_of_difference(
+        kernel, "compacted_encryption",
+        "The compaction of " + topic +
+            " keeps an encrypted batch whole. Pulsar 4.2 knows only its first key, and can lose the others.");
+  }
 }
 
 }  // namespace
@@ -124,7 +142,9 @@ Task<bool> Compaction::compact(TopicPtr topic) {
   if (end.ordinal == before->name.horizon) co_return true;
 
   counts_.removals = survivors.removals();
-  const std::vector<Slice> parts = encode_parts(survivors.finish());
+  const std::vector<formats::PulsarView> kept = survivors.finish();
+  for (const formats::PulsarView& view : kept) warn_of_survivor(process_.kernel(), topic->name(), view);
+  const std::vector<Slice> parts = encode_parts(kept);
   last_run_ = std::max(last_run_, holder->cursor().copy().value_or(CopyName()).run) + 1;
   const CopyName name{topic->open_epoch(), last_run_, static_cast<std::uint32_t>(parts.size()), end.ordinal,
                       end.offset};

@@ -3,6 +3,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/formats/schema/protobuf.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/schemas/types.h"
@@ -366,6 +367,12 @@ Task<void> Connection::seek([[maybe_unused]] std::shared_ptr<Connection> self,
     ordinal = co_await first_published(process_, topic->shared_partition(), *command->message_publish_time);
     if (compaction != nullptr)
       ordinal = co_await compaction->position_at(*command->message_publish_time, ordinal);
+    if (compaction != nullptr && compaction->horizon() > 0 &&
+        ordinal > topic->start_ordinal(InitialPosition::earliest))
+      warn_of_difference(
+          process_.kernel(), "compacted_seek",
+          "A compacted read of " + topic->name() +
+              " seeks by time. Pulsar 4.2 can also deliver the earlier messages of the compacted copy.");
   } else {
     answer_error(command->request_id,
                  {ServerError::metadata, "Message id and message publish time were not present"});

@@ -2,6 +2,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/formats/schema/protobuf.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -114,6 +115,11 @@ bool Connection::on_lookup(const Frame& frame) {
       command->advertised_listener_name.empty() ? listener_ : command->advertised_listener_name;
   const BrokerUrls urls = lookup_urls(server_.topics(), owner, listener);
   const bool is_public = is_coordinator_topic(command->topic);
+  if (is_public && !may("produce", command->topic) && !may("consume", command->topic))
+    warn_of_difference(process_.kernel(), "transaction_permission",
+                       "The role " + role_ +
+                           " uses transactions without a permission on the namespace pulsar/system. Pulsar "
+                           "would refuse it.");
   if (is_name && !is_public && !may("produce", command->topic) && !may("consume", command->topic)) {
     response.response = LookupOutcome::failed;
     response.error = ServerError::authorization;

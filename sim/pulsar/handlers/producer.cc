@@ -4,6 +4,7 @@
 #include "sim/formats/crc32c.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/transactions/transactions.h"
 
@@ -161,6 +162,12 @@ bool Connection::on_send(const Frame& frame) {
   if (found == publishers_.end()) return false;
   const bool has_former = found->second.producer == nullptr && found->second.former != nullptr;
   const Publisher& publisher = has_former ? *found->second.former : found->second;
+  if (const auto& sender = publisher.producer; sender != nullptr && sender->fenced && sender->epoch > 0 &&
+                                               process_.now() - sender->since_ns < 30 * kSecond_ns)
+    warn_of_difference(process_.kernel(), "fenced_after_unload",
+                       "The producer " + sender->name +
+                           " is fenced soon after it has reconnected. After an unload, Pulsar 4.2 can ignore "
+                           "its messages instead, so that they time out.");
   // Nobody sends without a producer, with one that waits for the topic or was refused, or with one that
   // another has fenced: the client begins anew.
   if (publisher.producer == nullptr || !publisher.producer->ready || publisher.producer->fenced) return false;

@@ -4,6 +4,7 @@
 
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/subscriptions/subscription.h"
 #include "sim/pulsar/subscriptions/views.h"
@@ -126,7 +127,7 @@ Task<void> Subscription::take_due() {
 void Subscription::arm() {
   process_.cancel(due_);
   const std::optional<std::int64_t> next_ms = delayed_.next_due_ms();
-  if (!next_ms || delayed_.is_due(to_ms(process_.now()))) return;
+  if (!next_ms || consumers_.empty() || delayed_.is_due(to_ms(process_.now()))) return;
   due_ = process_.schedule_at(from_ms(*next_ms), TimerKind::protocol, &Subscription::due_event, this);
 }
 
@@ -261,6 +262,16 @@ bool Subscription::send_entry(const formats::Entry& entry) {
     warn(process_.kernel(), "pulsar.conversion." + partition_->identity().topic,
          "Pulsar consumers skip the Kafka batch at offset " + std::to_string(entry.header.base_offset) +
              " of " + partition_->identity().name() + ", because it unpacks to more than 64 MiB.");
+  }
+  if (shown->views.empty() && entry.header.kind == formats::PayloadKind::kPulsarEntry &&
+      !entry.header.control && is_aborted(*partition_, entry.header)) {
+    const auto message = formats::read_pulsar_payload(entry.payload);
+    if (message.ok() && !message->metadata.txnid_most_bits)
+      warn_of_difference(process_.kernel(), "aborted_message",
+                         "The subscription " + name_ + " skips an aborted message of " +
+                             partition_->identity().name() +
+                             ". Pulsar 4.2 would deliver it, because its producer has left the transaction's "
+                             "id out of the metadata, as the Go client 0.20 does.");
   }
   auto view = std::partition_point(shown->views.begin(), shown->views.end(),
                                    [this](const auto& one) { return one.ordinal < next_; });

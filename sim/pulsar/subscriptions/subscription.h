@@ -207,6 +207,7 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   MessageOrigin origin_;
   std::string name_;
   std::shared_ptr<Cursor> cursor_;
+  AckState inherited_acks_ = cursor_->acks();  // Those that a former owner of the topic has taken.
   SubscriptionLimits limits_;
 
   SubscriptionType type_ = SubscriptionType::exclusive;

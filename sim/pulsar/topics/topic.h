@@ -90,6 +90,8 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   bool is_open() const noexcept { return open_epoch_ >= 0 && !settling_; }
   // What was read while this changed may be incomplete.
   std::int32_t open_epoch() const noexcept { return open_epoch_; }
+  // That of the last producer that has had the topic for itself.
+  std::optional<std::uint64_t> producer_epoch() const noexcept { return admission_.epoch(); }
   // Asks the store, which may know of a later owner before the metadata tells; then all clients have to go.
   Task<void> check_ownership();
 

@@ -6,6 +6,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/policies/care_needs.h"
 #include "sim/stream/keys.h"
@@ -94,6 +95,12 @@ Task<TopicOrRefusal> Topics::open(std::string name, bool may_create) {
     place = find_topic(broker_.image(), name);
   }
   if (in_memory) {
+    if (may_create && place.partition_index < 0 && !in_memory_.contains(name) &&
+        !auto_creation(persistent_name(name)).allowed)
+      warn_of_difference(process_.kernel(), "non_persistent_creation",
+                         "The topic " + name +
+                             " is opened although automatic creation is off. Pulsar would refuse that, "
+                             "unless an administrator has created it.");
     TopicOrRefusal there = co_await open_in_memory(std::move(name), place.partition_index);
     co_return there;
   }

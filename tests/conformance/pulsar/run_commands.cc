@@ -32,13 +32,17 @@ bool is_volatile(std::string_view field) {
   return false;
 }
 
-// Keeps the members with these names, at any depth, and the objects that lead to them.
+// Keeps the members with these names, at any depth, and the objects that lead to them. "name#" is the length
+// of a list.
 json::value only(const json::value& value, const json::array& names) {
   json::object out;
   if (!value.is_object()) return out;
   for (const auto& [key, inner] : value.get_object()) {
     if (std::find(names.begin(), names.end(), json::value(key)) != names.end()) {
       out[key] = inner;
+    } else if (const std::string length = std::string(key) + "#"; inner.is_array()) {
+      if (std::find(names.begin(), names.end(), json::value(length)) != names.end())
+        out[length] = inner.get_array().size();
     } else if (json::value kept = only(inner, names); !kept.get_object().empty()) {
       out[key] = std::move(kept);
     }
@@ -63,12 +67,10 @@ json::value status_and_body(const std::string& response, const json::value* name
   return out;
 }
 
-// After an unload a real broker begins a new ledger, so the ids of later messages cannot be compared.
-void leave_out_ids(json::array& responses) {
+void leave_out(json::array& responses, const char* name) {
   for (json::value& response : responses) {
     if (!response.is_object() || response.get_object().empty()) continue;
-    if (json::object* fields = response.get_object().begin()->value().if_object())
-      fields->erase("message_id");
+    if (json::object* fields = response.get_object().begin()->value().if_object()) fields->erase(name);
   }
 }
 
@@ -184,7 +186,10 @@ class CommandsRun {
     json::value answers = take_answers(connection, count, silence_ms(expected));
     name_ledgers(answers);
     for (json::value& answer : answers.get_array()) name_transactions(answer);
-    if (flag(source, "without_ids")) leave_out_ids(answers.get_array());
+    // After an unload a real broker begins a new ledger, so the ids of later messages cannot be compared.
+    if (flag(source, "without_ids")) leave_out(answers.get_array(), "message_id");
+    if (const json::value* name = field(source, "without"))
+      leave_out(answers.get_array(), name->as_string().c_str());
     if (options_.record) source["expect"] = variables_.generalise(opened(answers));
     if (field(source, "expect") == nullptr) source["expect"] = json::array();
     const absl::StatusOr<json::value> filled = variables_.fill_in(source["expect"]);

@@ -31,7 +31,8 @@ std::string subject_of(const json::object& step) {
 // Nobody can tell when a real Pulsar has sent all that it will send, so the simulation responds first and the
 // reference must repeat it. A difference counts if two runs have it at the same step.
 std::vector<StepDifference> compare_commands(Row& row, Target& simulation, Target& reference,
-                                             const std::function<std::string()>& next_run) {
+                                             const std::function<std::string()>& next_run,
+                                             std::map<std::string, int>& broken_rows) {
   for (json::value& step : row.steps()) step.as_object().erase("expect");
   const RowResult recorded = run_commands(row, simulation, {.run = next_run(), .record = true});
   if (!recorded.differences.empty())
@@ -39,7 +40,11 @@ std::vector<StepDifference> compare_commands(Row& row, Target& simulation, Targe
   std::vector<StepDifference> found = run_commands(row, reference, {.run = next_run()}).differences;
   if (found.empty()) return found;
   const std::vector<StepDifference> again = run_commands(row, reference, {.run = next_run()}).differences;
-  if (again.empty() || again.front().path() != found.front().path()) return {};
+  if (again.empty()) return {};
+  if (again.front().path() != found.front().path()) {
+    ++broken_rows["two runs of the reference differ at different steps, in " + row.name];
+    return {};
+  }
   // What is left over at the end belongs to the last step.
   for (StepDifference& one : found)
     one.step = std::min(one.step, std::max<std::size_t>(row.steps().size(), 1) - 1);
@@ -83,7 +88,8 @@ std::vector<StepDifference> Differential::compare(Row& row) {
       return {};
     }
     const std::size_t steps = row.steps().size();
-    std::vector<StepDifference> differences = compare_commands(row, **simulated, reference_, next_run_);
+    std::vector<StepDifference> differences =
+        compare_commands(row, **simulated, reference_, next_run_, broken_rows_);
     if (row.steps().size() < steps) ++broken_rows_["the simulation cannot carry out a step"];
     compared_steps_ += row.steps().size();
     return differences;

@@ -12,6 +12,15 @@ namespace {
 
 constexpr int kReportEvery_rows = 100;
 
+std::string describe_differences(const Row& row, const std::vector<StepDifference>& all) {
+  std::string about;
+  for (const StepDifference& one : all) {
+    absl::StrAppend(&about, about.empty() ? "" : "; ", one.path(),
+                    row.cluster.pulsar ? ": the reference says " : ": Wavetank says ", one.difference.got);
+  }
+  return about;
+}
+
 }  // namespace
 
 absl::Status RandomComparison::run(const RandomRows& rows, std::uint64_t first, int count,
@@ -37,6 +46,7 @@ void RandomComparison::work(const RandomRows& rows, std::uint64_t first, int cou
     Row row = rows.make(first + static_cast<std::uint64_t>(i));
     const std::vector<StepDifference> found = differential.compare(row);
     const StepDifference* unknown = add(row, found);
+    if (!found.empty()) row.source["about"] = describe_differences(row, found);
     if (unknown != nullptr && keep_ == Keep::shrunk_differences) {
       const std::vector<StepDifference> left = differential.shrink(row, found, *unknown);
       keep(row, left);
@@ -64,13 +74,8 @@ const StepDifference* RandomComparison::add(const Row& row, const std::vector<St
 
 void RandomComparison::keep(Row row, const std::vector<StepDifference>& left) {
   const std::lock_guard lock(mutex_);
-  std::string about;
-  for (const StepDifference& one : left) {
-    kinds_.try_emplace(kind_of(row, one), 0);
-    absl::StrAppend(&about, about.empty() ? "" : "; ", one.path(),
-                    row.cluster.pulsar ? ": the reference says " : ": Wavetank says ", one.difference.got);
-  }
-  row.source["about"] = about;
+  for (const StepDifference& one : left) kinds_.try_emplace(kind_of(row, one), 0);
+  row.source["about"] = describe_differences(row, left);
   std::printf("%s\n\n", pretty(row.source).c_str());
   std::fflush(stdout);
   found_.push_back(std::move(row));

@@ -118,6 +118,19 @@ TEST_CASE("a role administrates the tenant that names it, but does not unload it
   CHECK(sim.ask("GET brokers").status == 401);
 }
 
+TEST_CASE("transactions without a permission on pulsar/system raise a warning") {
+  const std::string role = GENERATE("admin", "alice");
+  AdminSim sim(with_tokens());
+  auto client = sim.open_port(1);
+  REQUIRE(greet<pulsar::CommandConnected>(sim, client, make_token(role, "secret")));
+  pulsar::CommandLookupTopic lookup;
+  lookup.topic = "persistent://pulsar/system/transaction_coordinator_assign-partition-0";
+  sim.say(client, lookup);
+  sim.run(kSecond_ns);
+  CHECK(std::ranges::count(sim.cluster.kernel().warnings().all(), "difference.transaction_permission",
+                           &Warning::name) == (role == "alice" ? 1 : 0));
+}
+
 TEST_CASE("clients that do not log in have the role for strangers, and a user may show name and password") {
   cluster::ClusterOptions options = with_tokens();
   options.security.users[std::string(kAnonymousUser)] = "nobody";

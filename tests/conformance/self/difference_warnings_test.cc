@@ -1,0 +1,50 @@
+// Where a recorded case shows that Wavetank spares a client, a warning must say so.
+#include <map>
+
+#include "tests/catch.h"
+#include "tests/conformance/pulsar/run_commands.h"
+#include "tests/conformance/sim/sim_target.h"
+
+namespace wt::conformance::difference_warnings_test {
+
+std::string warned_differences(Row& row) {
+  const std::unique_ptr<SimTarget> target = SimTarget::start(row.cluster, 1).value();
+  Warnings& warnings = target->cluster().kernel().warnings();
+  warnings.set_strict(true);
+  (row.cluster.pulsar ? run_commands : run_row)(row, *target, {.run = "r123456"});
+  std::string names;
+  for (const Warning& warning : warnings.all()) {
+    if (warning.name.starts_with("difference.")) names += warning.name.substr(warning.name.find('.') + 1);
+  }
+  if (!names.empty()) CHECK(warnings.failures() == 0);
+  return names;
+}
+
+TEST_CASE("exactly the Pulsar cases in which a client profits raise a warning", "[conformance]") {
+  const std::map<std::string, std::string> expected = {
+      {"batch-index-acks-after-unload", "batch_acks"},
+      {"compacted-chunks", "compacted_chunks"},
+      {"compacted-seek-by-time", "compacted_seek"},
+      {"external-consumer-beside-another", "external_consumer"},
+      {"fenced-after-unload", "fenced_after_unload"},
+      {"non-persistent-deleted-with-client", "non_persistent_deletion"},
+      {"non-persistent-without-auto-creation", "non_persistent_creation"},
+      {"txn-abort-without-id-in-metadata", "aborted_message"},
+      {"waiting-producer-closes", "waiting_producer"},
+  };
+  std::vector<Row> rows = load_rows(WT_SOURCE_DIR "/tests/conformance/pulsar/rows").value();
+  for (Row& row : rows) {
+    row.cluster.brokers = 1;
+    row.cluster.pulsar = true;
+    INFO(row.name);
+    CHECK(warned_differences(row) == (expected.contains(row.name) ? expected.at(row.name) : ""));
+  }
+}
+
+TEST_CASE("a marker that waits for a leader raises a warning", "[conformance]") {
+  std::vector<Row> rows = load_rows(WT_SOURCE_DIR "/tests/conformance/kafka/rows").value();
+  std::erase_if(rows, [](const Row& row) { return row.name != "txn-partition-without-leader"; });
+  CHECK(warned_differences(rows.at(0)) == "leaderless_marker");
+}
+
+}  // namespace wt::conformance::difference_warnings_test
