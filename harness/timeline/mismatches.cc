@@ -47,6 +47,55 @@ bool are_similar_topics(const std::string& one, const std::string& other) {
   return !nearest.hint().empty();
 }
 
+std::vector<formats::Entry> sample_entries(const broker::Partition& log, std::int64_t from, std::int64_t to,
+                                           bool by_ordinal) {
+  constexpr int kMostEntries = 100;
+  constexpr std::size_t kMostSampled_bytes = std::size_t{1} << 20U;
+  from = std::max(from, by_ordinal ? log.ordinals().start : log.log_start_offset());
+  std::vector<formats::Entry> entries;
+  std::size_t size_bytes = 0;
+  for (int count = 0; from < to; ++count) {
+    if (count == kMostEntries || size_bytes > kMostSampled_bytes) to = from + 1;
+    const std::optional<formats::Entry> entry = cached_entry(log, to - 1, by_ordinal);
+    if (!entry) break;
+    to = std::min(to - 1, by_ordinal ? entry->header.base_ordinal : entry->header.base_offset);
+    size_bytes += entry->payload.size();
+    if (!entry->header.control && !log.transactions().is_aborted(entry->header)) entries.push_back(*entry);
+  }
+  return entries;
+}
+
+// Returns the first id of the registry with which a value of the entry begins.
+std::optional<std::int32_t> id_before_value(cluster::commands::RecordCodecs& codecs, const std::string& topic,
+                                            const formats::Entry& entry) {
+  constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
+  constexpr int kMostRecords = 16;
+  const Slice batch = flatten(formats::project_kafka(entry));
+  const auto header = formats::parse_batch_header(batch.bytes());
+  if (!header.ok()) return std::nullopt;
+  const auto content = formats::BatchRecords::open(batch, *header, kMostContent_bytes);
+  if (!content.ok()) return std::nullopt;
+  codecs.stop_decoding();
+  formats::RecordReader reader(*header, content->bytes());
+  formats::RecordView record;
+  for (int count = 0; count < kMostRecords && reader.next(record); ++count) {
+    formats::RecordView without_headers;
+    without_headers.value = record.value;
+    if (const auto schema = codecs.decode(topic, without_headers).value.schema) return schema->id;
+  }
+  return std::nullopt;
+}
+
+// A serializer names the subject after the topic as its client spells that.
+std::string value_subject_of(cluster::Cluster& cluster, const std::string& topic) {
+  std::vector<std::string> names = kafka::spellings_of(topic);
+  names.insert(names.begin(), topic);
+  for (const std::string& name : names) {
+    if (cluster.registry_subjects().latest(name + "-value") != 0) return name + "-value";
+  }
+  return "";
+}
+
 }  // namespace
 
 void examine_similar_topics(cluster::Cluster& cluster, const Audience& audience, const Patience& patience,
@@ -78,41 +127,43 @@ void examine_similar_topics(cluster::Cluster& cluster, const Audience& audience,
 }
 
 std::string registry_data_for_pulsar(cluster::Cluster& cluster, const broker::Partition& log,
-                                     std::int64_t ordinal, const std::string& type) {
-  constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
-  const std::optional<formats::Entry> entry = cached_entry(log, ordinal, true);
-  if (!entry || entry->header.control || entry->header.kind != formats::PayloadKind::kKafkaBatch) return "";
-  const auto header = formats::parse_batch_header(entry->payload.bytes());
-  if (!header.ok()) return "";
-  const auto content = formats::BatchRecords::open(entry->payload, *header, kMostContent_bytes);
-  formats::RecordView record;
-  if (!content.ok() || !formats::RecordReader(*header, content->bytes()).next(record)) return "";
-  // An id in a header leaves the value as Pulsar expects it.
-  formats::RecordView bare;
-  bare.value = record.value;
+                                     std::int64_t from, std::int64_t to, const std::string& type) {
+  if (!cluster.options().registry) return "";
   cluster::commands::RecordCodecs codecs(cluster);
-  codecs.stop_decoding();
-  const auto schema = codecs.decode(log.identity().topic, bare).value.schema;
-  if (!schema) return "";
-  return absl::StrCat("cannot decode the records of ", log.identity().name(),
-                      " with its Pulsar schema of the type ", type, ": they begin with the id ",
-                      schema->id.value_or(0), " of the Kafka schema registry, which needs the type EXTERNAL");
+  for (const formats::Entry& entry : sample_entries(log, from, to, true)) {
+    const auto written = codecs.schema_of_entry(log.identity().topic, entry);
+    if (written != nullptr && written->schema.type != "EXTERNAL") continue;
+    if (const std::optional<std::int32_t> id = id_before_value(codecs, log.identity().topic, entry))
+      return absl::StrCat("cannot decode the records of ", log.identity().name(),
+                          " with its Pulsar schema of the type ", type, ": they begin with the id ", *id,
+                          " of the Kafka schema registry, which needs the type EXTERNAL");
+  }
+  return "";
 }
 
 std::string pulsar_data_for_registry(cluster::Cluster& cluster, const broker::Partition& log,
-                                     std::int64_t offset) {
-  const std::optional<formats::Entry> entry = cached_entry(log, offset, false);
-  if (!entry || entry->header.kind != formats::PayloadKind::kPulsarEntry || !cluster.options().registry)
-    return "";
-  const std::string subject = log.identity().topic + "-value";
-  if (cluster.registry_subjects().latest(subject) == 0) return "";
-  const auto written = cluster::commands::RecordCodecs(cluster).schema_of_entry(log.identity().topic, *entry);
-  if (written == nullptr || written->schema.registry != "pulsar" || written->schema.type == "EXTERNAL")
-    return "";
-  return absl::StrCat("has read offset ", offset, " of ", log.identity().name(),
-                      ", which a deserializer for the subject ", subject,
-                      " cannot decode: it was written with a Pulsar schema of the type ",
-                      written->schema.type, ", so it has no schema id");
+                                     std::int64_t from, std::int64_t to, bool explains_failure) {
+  if (!cluster.options().registry || !cluster.options().pulsar) return "";
+  const std::string& topic = log.identity().topic;
+  const std::string subject = value_subject_of(cluster, topic);
+  if (subject.empty() && !explains_failure) return "";
+  cluster::commands::RecordCodecs codecs(cluster);
+  for (const formats::Entry& entry : sample_entries(log, from, to, false)) {
+    const auto written = codecs.schema_of_entry(topic, entry);
+    if (written == nullptr) continue;
+    const std::string& type = written->schema.type;
+    const bool is_external = type == "EXTERNAL" || !written->ids.value.empty();
+    // Kafka consumers commonly read all other types without a registry.
+    if (!is_external && subject.empty() && type != "AVRO") continue;
+    if (is_external && (written->ids.value.empty() || id_before_value(codecs, topic, entry))) continue;
+    return absl::StrCat(
+        "has read offset ", entry.header.base_offset, " of ", log.identity().name(),
+        ", which a deserializer for the ", subject.empty() ? "Kafka schema registry" : "subject " + subject,
+        " cannot decode: ",
+        is_external ? "its schema id is only in the Pulsar metadata, which Kafka clients do not get"
+                    : "it was written with a Pulsar schema of the type " + type + ", so it has no schema id");
+  }
+  return "";
 }
 
 }  // namespace wt::harness

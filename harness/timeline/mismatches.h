@@ -29,13 +29,16 @@ struct Audience {
 void examine_similar_topics(cluster::Cluster& cluster, const Audience& audience, const Patience& patience,
                             Findings& found);
 
-// These return the rest of a sentence about the reader of an entry, or an empty text.
+// These return the rest of a sentence about the reader of the ordinals or offsets in [from, to), or an empty
+// text. They look at the latest entries in the leader's memory, and at the first one.
 
-// It has a Pulsar schema of this type, and the entry was written through the Kafka schema registry.
+// It has a Pulsar schema of this type, and an entry was written through the Kafka schema registry.
 std::string registry_data_for_pulsar(cluster::Cluster& cluster, const broker::Partition& log,
-                                     std::int64_t ordinal, const std::string& type);
-// It reads a topic that has a subject in the registry, and the entry was written with a Pulsar schema.
+                                     std::int64_t from, std::int64_t to, const std::string& type);
+// It is a Kafka consumer, and an entry lacks the id that Confluent's deserializers need. Only a subject of
+// the topic suggests that it uses one, so without that the text is empty unless a failure has to be
+// explained.
 std::string pulsar_data_for_registry(cluster::Cluster& cluster, const broker::Partition& log,
-                                     std::int64_t offset);
+                                     std::int64_t from, std::int64_t to, bool explains_failure);
 
 }  // namespace wt::harness

@@ -155,6 +155,7 @@ void Readers::add_read(const TraceRecord& record, const std::string& topic) {
   Reader* const reader = reader_of(partition, offset, commit);
   if (reader == nullptr) return;
   const bool has_jumped = reader->next != offset;
+  if (has_jumped || reader->first < 0) reader->first = offset;
   reader->next = offset + low_of(record.b);
   if (consumers_.size() >= kMostConsumers && !consumers_.contains(reader->name)) {
     std::erase_if(consumers_, [this](const auto& one) { return !is_connected(one.second); });
@@ -298,8 +299,8 @@ void Readers::add_to(Audience& audience) const {
   }
 }
 
-// Only the last record that each connection has fetched is looked at.
-void Readers::examine_schemas(const Name& name, const Consumer& consumer, Findings& found) const {
+void Readers::examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,
+                              Findings& found) const {
   const std::string who = consumer_text(name.group, consumer.client);
   for (const auto& [topic, number] : consumer.received_partitions) {
     const broker::Partition* const log = leader_log(cluster_, topic, number);
@@ -307,7 +308,8 @@ void Readers::examine_schemas(const Name& name, const Consumer& consumer, Findin
       const auto reader = readers_.find({subject_key(topic, number), connection});
       if (log == nullptr || reader == readers_.end() || reader->second.next <= log->log_start_offset())
         continue;
-      const std::string cause = pulsar_data_for_registry(cluster_, *log, reader->second.next - 1);
+      const std::string cause = pulsar_data_for_registry(
+          cluster_, *log, reader->second.first, reader->second.next, patience.held_ns == kAtTheEnd.held_ns);
       if (cause.empty()) continue;
       found.affect(
           Trouble::Kind::silent, "schema\n" + who, log->identity().name(),
@@ -324,7 +326,7 @@ void Readers::examine(const Patience& patience, Findings& found) {
   for (const auto& entry : consumers_) {
     const Name& name = entry.first;
     const Consumer& consumer = entry.second;
-    examine_schemas(name, consumer, found);
+    examine_schemas(name, consumer, patience, found);
     if (cluster_.kernel().now() - consumer.first_ns < patience.held_ns) continue;
     for (const auto& [place, start] : consumer.starts) {
       const broker::Partition* const log = leader_log(cluster_, place.first, place.second);

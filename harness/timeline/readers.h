@@ -73,6 +73,7 @@ class Readers {
     Name name;
     std::string client;
     std::int64_t next = -1;
+    std::int64_t first = -1;  // It has read from there without a jump.
   };
   struct Lookup {
     std::string group;
@@ -88,7 +89,8 @@ class Readers {
   };
 
   std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
-  void examine_schemas(const Name& name, const Consumer& consumer, Findings& found) const;
+  void examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,
+                       Findings& found) const;
   void add_assignment(const TraceRecord& record);
   void add_lookup(const TraceRecord& record);
   std::optional<Lookup> take_lookup(std::uint64_t partition, std::int64_t offset);

@@ -64,6 +64,9 @@ bool Subscribers::on_record(const TraceRecord& record, const TracedTexts& texts)
       return true;
     case ("pulsar.subscription.begins"_label).hash():
       add_start(record);
+      [[fallthrough]];
+    case ("pulsar.subscription.seeks"_label).hash():
+      add_position(record);
       return true;
     case ("pulsar.consumer.schema"_label).hash():
       remembered(remembered(subscriptions_, {place_.topic, place_.name}).schema_types,
@@ -134,13 +137,16 @@ std::string Subscribers::advice_for(const broker::Partition& log, const pulsar::
                                     const Past& past) const {
   if (const auto type = past.schema_types.find(consumer.candidate.name);
       type != past.schema_types.end() && consumer.last_ordinal >= 0) {
-    std::string cause = registry_data_for_pulsar(cluster_, log, consumer.last_ordinal, type->second);
+    std::string cause = registry_data_for_pulsar(cluster_, log, consumer.last_ordinal + 1 - consumer.entries,
+                                                 consumer.last_ordinal + 1, type->second);
     if (!cause.empty()) return cause;
   }
-  const auto start = past.starts.find(log.identity().index);
-  if (start == past.starts.end() || !start->second.is_unretained || consumer.compaction != nullptr) return "";
+  const auto since = past.unretained_ns.find(log.identity().index);
+  if (since == past.unretained_ns.end() || consumer.last.sent_ns < since->second ||
+      consumer.compaction != nullptr)
+    return "";
   return absl::StrCat(
-      "began with messages of ", log.identity().name(),
+      "has received messages of ", log.identity().name(),
       " that Pulsar could have deleted: no subscription held them, and the topic has no retention");
 }
 
@@ -162,8 +168,14 @@ void Subscribers::add_start(const TraceRecord& record) {
   const bool has_expired = log != nullptr && log->log_start_offset() == log->log_end_offset() &&
                            history_.expired_before.contains(subject_key(place_.topic, place_.partition));
   past.starts[place_.partition] = {static_cast<std::int64_t>(record.a),
-                                   static_cast<std::int64_t>(record.a - record.b), has_expired,
-                                   is_unretained(static_cast<std::int64_t>(record.a))};
+                                   static_cast<std::int64_t>(record.a - record.b), has_expired};
+}
+
+void Subscribers::add_position(const TraceRecord& record) {
+  Past& past = remembered(subscriptions_, {place_.topic, place_.name});
+  past.unretained_ns.erase(place_.partition);
+  if (is_unretained(static_cast<std::int64_t>(record.a)))
+    past.unretained_ns[place_.partition] = record.time_ns;
 }
 
 void Subscribers::add_eviction(const TraceRecord& record) {

@@ -56,10 +56,11 @@ class Subscribers {
     std::int64_t ordinal = 0;
     std::int64_t skipped = 0;
     bool follows_expiry = false;
-    bool is_unretained = false;  // Pulsar could have deleted the first message by then.
   };
   struct Past {
     std::map<std::int32_t, Start> starts;
+    // By partition, when it began with or went back to a message that Pulsar could have deleted.
+    std::map<std::int32_t, TimeNs> unretained_ns;
     std::map<std::string, Consumer> consumers;
     std::map<std::string, std::string> schema_types;  // By consumer, if it decodes a structure.
     TimeNs began_ns = 0;                              // It is 0 if that was before a reset.
@@ -95,6 +96,7 @@ class Subscribers {
   std::string advice_for(const broker::Partition& log, const pulsar::Consumer& consumer,
                          const Past& past) const;
   void add_start(const TraceRecord& record);
+  void add_position(const TraceRecord& record);
   void add_eviction(const TraceRecord& record);
   void add_departure(std::uint64_t key);
   void observe(const broker::Partition& log, const pulsar::Subscription& subscription,

@@ -28,17 +28,20 @@ TEST_CASE("a Pulsar schema that meets the registry's framing is named") {
   rig.write();
   CHECK(rig.live().empty());
   rig.run("write_records", R"("topic":"orders","records":[{"value_json":"{\"id\":7}"}])");
+  rig.write();
   CHECK(Catch::Contains("begin with the id 1 of the Kafka schema registry").match(rig.live()) == is_avro);
 }
 
-TEST_CASE("a Kafka reader of a Pulsar schema is named if the topic has a subject") {
+TEST_CASE("a Kafka reader of a Pulsar schema is named with a subject, or after a failure") {
   const bool is_avro = GENERATE(false, true);
   Rig rig;
   rig.run("add_client", R"("name":"old","pulsar_producer":{"topic":"orders",)" + order_schema(is_avro) + "}");
   rig.send();
+  rig.write();
   rig.join("c");
   rig.consume();
   CHECK(rig.live().empty());
+  CHECK(Catch::Contains("written with a Pulsar schema").match(rig.at_the_end()) == is_avro);
   register_order(rig);
   CHECK(Catch::Contains("written with a Pulsar schema").match(rig.live()) == is_avro);
 }
@@ -74,6 +77,21 @@ TEST_CASE("a message that Pulsar could have deleted is named") {
   rig.pass(keeper == "youth" ? 60 : 130);
   rig.run("add_client", R"("name":"c","pulsar_consumer":{"topic":"orders","subscription":"mail"})");
   CHECK(Catch::Contains("that Pulsar could have deleted").match(rig.live()) == (keeper == "nothing"));
+}
+
+TEST_CASE("a seek to a message that Pulsar could have deleted is named") {
+  const bool is_acknowledged = GENERATE(false, true);
+  Rig rig;
+  rig.run("add_client", R"("name":"c","pulsar_consumer":{"topic":"orders","subscription":"mail"})");
+  rig.write();
+  rig.run("poll", R"("client":"c","count":1)");
+  if (is_acknowledged) rig.run("acknowledge", R"("client":"c","value":["a"])");
+  rig.pass(130);
+  rig.run(
+      "pulsar_admin_request",
+      R"("method":"POST","path":"/admin/v2/persistent/public/default/orders/subscription/mail/resetcursor/1")");
+  rig.run("poll", R"("client":"c","count":1)");
+  CHECK(Catch::Contains("that Pulsar could have deleted").match(rig.live()) == is_acknowledged);
 }
 
 TEST_CASE("commits of an unchanged offset share one line of the timeline") {
