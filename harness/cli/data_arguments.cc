@@ -108,9 +108,9 @@ void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& res
       .add_option_function<std::string>(
           "--key-separator",
           [&data](const std::string& text) { data.key_separator = text == "\\t" ? "\t" : text; },
-          "Split each line of every TOPIC=FILE into a key and a value at the first TEXT, such as '|', or "
+          "Split each line of every TOPIC=FILE into a key and a value at the first SEP, such as '|', or "
           "'\\t' for a tab")
-      ->option_text("TEXT")
+      ->option_text("SEP")
       ->check(check_not_empty)
       ->needs(load);
   serve

@@ -10,7 +10,7 @@ from confluent_kafka import Producer
 
 POINT, ACTION, KIND = sys.argv[1:]
 SETTINGS = {"plain": {}, "idempotent": {"enable.idempotence": True}, "transactional": {"transactional.id": "shop"}}
-AT_PARTITION = ("txn.verify.call", "txn.verified", "txn.marker.received", "txn.marker.appended")
+AT_PARTITION = ("txn.verified", "txn.marker.received", "txn.marker.appended")
 TOPIC = "__transaction_state" if POINT.startswith("txn.") and POINT not in AT_PARTITION else "orders"
 
 
@@ -28,7 +28,7 @@ def send(value):
 def under_fault(operation):
     if POINT.startswith("append.recovery."):
         call("commands/add_rule", point="metadata.cas", topic=TOPIC, action="lose_answer", skip=1, once=True)
-    place = {} if POINT == "txn.verified" else {"topic": TOPIC}
+    place = {} if POINT.startswith("txn.verif") else {"topic": TOPIC}
     rule = call("commands/add_rule", point=POINT, action=ACTION, once=True, **place)["rule"]
     running = ThreadPoolExecutor().submit(operation)
     call(f"rules/{rule}/wait?hits=1&timeout_ms=20000")

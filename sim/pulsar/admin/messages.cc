@@ -1,6 +1,7 @@
 // Single messages of a topic: looked at without a subscription's taking notice.
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/admin/entry_response.h"
 #include "sim/pulsar/topics/positions.h"
@@ -24,23 +25,19 @@ Task<http::Response> show_entry(Admin& admin, TopicPtr topic, std::int32_t epoch
   co_return entry ? entry_response(topic->origin().ledger, *entry) : refuse(404, "Message not found");
 }
 
-// The n-th entry that a subscription has not acknowledged. As on a real broker, a peek creates its
-// subscription.
+// The n-th entry that a subscription has not acknowledged.
 Task<http::Response> peek(Admin& admin, const Call& call) {
   const std::int64_t position = json_text::to_number(call["k"]).value_or(0);
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
   const TopicPtr& topic = std::get<TopicPtr>(opened);
-  const std::string name(call["s"]);
-  auto subscription = topic->find(name);
-  if (subscription == nullptr && topic->is_kept() && subscription_name_problem(name).empty() &&
-      !topic->refuse_initial_subscription(name)) {
-    subscription = topic->create_durable(name, topic->start_ordinal(InitialPosition::earliest), {});
-    const bool durable = co_await topic->hold(subscription);
-    if (!durable) co_return moved_away();
-  }
+  const auto subscription = topic->find(std::string(call["s"]));
   if (position < 1) co_return refuse(404, "Message not found");
-  // One that cannot be created has acknowledged nothing.
+  if (subscription == nullptr)
+    warn_of_difference(admin.process().kernel(), "peek",
+                       "A peek names the absent subscription " + std::string(call["s"]) + " of " +
+                           call.topic() + ". Pulsar would create it, and its backlog would grow.");
+  // One that does not exist has acknowledged nothing.
   const AckState acks = subscription == nullptr ? AckState(topic->start_ordinal(InitialPosition::earliest))
                                                 : subscription->cursor().acks();
   const std::int32_t epoch = topic->open_epoch();

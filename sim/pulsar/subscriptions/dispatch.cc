@@ -21,6 +21,18 @@ bool is_unavailable(const StatusOr<broker::LogRead>& read) {
   return !read.ok() && read.status().code() != StatusCode::kOutOfRange;
 }
 
+void warn_of_skipped(Kernel& kernel, const broker::Partition& log, const formats::Entry& entry) {
+  if (entry.header.kind != formats::PayloadKind::kPulsarEntry || entry.header.control ||
+      !is_aborted(log, entry.header))
+    return;
+  const auto message = formats::read_pulsar_payload(entry.payload);
+  if (!message.ok() || message->metadata.txnid_most_bits) return;
+  warn_of_difference(kernel, "aborted_message",
+                     "A subscription skips an aborted message of " + log.identity().name() +
+                         ". Pulsar 4.2 would deliver it, because its producer has left the transaction's id "
+                         "out of the metadata, as the Go client 0.20 does.");
+}
+
 }  // namespace
 
 void Subscription::wake() {
@@ -65,6 +77,7 @@ Task<void> Subscription::step_over() {
     if (!read.ok() || read->entries.empty()) co_return;
     const formats::Entry& entry = read->entries.front();
     const std::shared_ptr<const EntryViews> shown = views_->of(entry);
+    if (shown->views.empty()) warn_of_skipped(process_.kernel(), *partition_, entry);
     const auto first = std::find_if(shown->views.begin(), shown->views.end(),
                                     [this](const auto& view) { return !is_deleted(view); });
     const std::int64_t end = first == shown->views.end() ? entry.header.next_ordinal() : first->ordinal;
@@ -263,16 +276,7 @@ bool Subscription::send_entry(const formats::Entry& entry) {
          "Pulsar consumers skip the Kafka batch at offset " + std::to_string(entry.header.base_offset) +
              " of " + partition_->identity().name() + ", because it unpacks to more than 64 MiB.");
   }
-  if (shown->views.empty() && entry.header.kind == formats::PayloadKind::kPulsarEntry &&
-      !entry.header.control && is_aborted(*partition_, entry.header)) {
-    const auto message = formats::read_pulsar_payload(entry.payload);
-    if (message.ok() && !message->metadata.txnid_most_bits)
-      warn_of_difference(process_.kernel(), "aborted_message",
-                         "The subscription " + name_ + " skips an aborted message of " +
-                             partition_->identity().name() +
-                             ". Pulsar 4.2 would deliver it, because its producer has left the transaction's "
-                             "id out of the metadata, as the Go client 0.20 does.");
-  }
+  if (shown->views.empty()) warn_of_skipped(process_.kernel(), *partition_, entry);
   auto view = std::partition_point(shown->views.begin(), shown->views.end(),
                                    [this](const auto& one) { return one.ordinal < next_; });
   for (; view != shown->views.end(); ++view) {

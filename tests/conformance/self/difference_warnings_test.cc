@@ -29,6 +29,7 @@ TEST_CASE("exactly the Pulsar cases in which a client profits raise a warning", 
       {"fenced-after-unload", "fenced_after_unload"},
       {"non-persistent-deleted-with-client", "non_persistent_deletion"},
       {"non-persistent-without-auto-creation", "non_persistent_creation"},
+      {"peek-creates-subscription", "peek"},
       {"txn-abort-without-id-in-metadata", "aborted_message"},
       {"waiting-producer-closes", "waiting_producer"},
   };
