@@ -17,6 +17,12 @@ from clients import Python  # noqa: E402 (It needs the path above.)
 BUILD = Path(os.environ["WT_BUILD_DIR"])
 WINDOWS = ("wine", BUILD / "bin/wavetank.exe")
 LINUX = (os.environ["WT_REFERENCE"],)
+READER = b"""#include <stdio.h>
+int main(void) {
+  puts(fopen("data.jsonl", "r") ? "open" : "failed");
+  fflush(stdout);
+  getchar();
+}"""
 
 
 class InFolder(unittest.TestCase):
@@ -28,9 +34,9 @@ class InFolder(unittest.TestCase):
         self.assertEqual(code, done.returncode, (done.stdout + done.stderr).decode(errors="replace"))
         return done.stdout.decode()
 
-    def error_of(self, *command):
+    def error_of(self, *command, code=1):
         done = subprocess.run(command, capture_output=True, check=False, cwd=self.folder)
-        self.assertEqual(1, done.returncode, done.stderr)
+        self.assertEqual(code, done.returncode, done.stderr)
         return done.stderr.decode()
 
     @contextlib.contextmanager
@@ -75,15 +81,22 @@ class Program(InFolder):
         self.assertEqual(["ä 本.jsonl"], [path.name for path in self.folder.iterdir()])
 
     def test_data_is_saved_while_another_program_reads_it(self):
-        self.output_of(*WINDOWS, "serve", "--data", "data.jsonl", "--", "cmd", "/c", "exit")
-        program = self.output_of("winepath", "-w", WINDOWS[1]).strip()
-        (self.folder / "held.cmd").write_text(
-            f'"{program}" serve --data data.jsonl --topic late -- cmd /c exit <data.jsonl')
-        inode = (self.folder / "data.jsonl").stat().st_ino
-        self.output_of("wine", "cmd", "/c", "held.cmd")
-        self.assertEqual(inode, (self.folder / "data.jsonl").stat().st_ino)
+        self.output_of("x86_64-w64-mingw32-gcc", "-xc", "-", "-o", "reader.exe", input=READER)
+        (self.folder / "data.jsonl").touch()
+        with subprocess.Popen(["wine", "./reader.exe"], cwd=self.folder, stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE) as reader:
+            self.assertEqual(b"open", reader.stdout.readline().strip())
+            self.output_of(*WINDOWS, "serve", "--data", "data.jsonl", "--topic", "late", "--", "cmd", "/c", "exit")
         self.assertIn('"late"', self.output_of(*LINUX, "serve", "--data", "data.jsonl", "--", *LINUX, "dump"))
-        self.assertEqual({"data.jsonl", "held.cmd"}, {path.name for path in self.folder.iterdir()})
+        self.assertEqual({"data.jsonl", "reader.exe"}, {path.name for path in self.folder.iterdir()})
+
+    def test_data_is_kept_beside_a_file_whose_reader_forbids_writing(self):
+        (self.folder / "data.jsonl").touch()
+        program = self.output_of("winepath", "-w", WINDOWS[1]).strip()
+        (self.folder / "held.cmd").write_text(f'"{program}" serve --data data.jsonl --topic late <data.jsonl')
+        self.assertIn("another program has it open", self.error_of("wine", "cmd", "/c", "held.cmd", code=4))
+        (kept,) = self.folder.glob("data.jsonl.wavetank-*")
+        self.assertIn('"late"', kept.read_text())
 
     def test_wildcards_and_paths_that_begin_with_two_backslashes(self):
         for name in ("ä.textproto", "b.textproto"):
