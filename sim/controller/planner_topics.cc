@@ -4,12 +4,14 @@
 #include "sim/config/resource_checks.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
+#include "sim/controller/dotted_names.h"
 #include "sim/controller/early_grants.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
 #include "sim/controller/restoring.h"
 #include "sim/controller/storage_profiles.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::controller {
 namespace {
@@ -289,6 +291,13 @@ CreateTopics::Response plan(Planner& planner, const CreateTopics& request) {
     const std::string name = request.allow_full_names ? kafka_topic_name(topic.name) : topic.name;
     result.error = check_new_topic(planner, topic, name, request.allow_full_names);
     if (result.error.ok()) result.error = create_topic(planner, topic, name, result);
+    Warnings* const warnings = planner.options().warnings;
+    if (!result.error.ok() || request.validate_only || warnings == nullptr) continue;
+    if (const std::optional<std::string> hidden = find_dotted_topic(planner.image(), name))
+      warnings->add("kafka.names." + name,
+                    "The new topic " + name + " has the dotted name of " + *hidden +
+                        ". Kafka clients that use this name now reach the new topic.",
+                    planner.now(), /*refused=*/true);
   }
   CreateTopics::Response response;
   for (auto& [name, result] : results) response.results.push_back(std::move(result));

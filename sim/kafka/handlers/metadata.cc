@@ -171,7 +171,12 @@ void MetadataRun::answer_one(const TopicQuestion& question, MetadataResponse& re
     return;
   }
   if (const auto valid = controller::validate_topic_name(name, true); !valid.ok()) {
-    trace_reason(context_.process, name, error_name(ErrorCode::kInvalidTopicException), valid.message);
+    const auto path = controller::parse_topic_name(name);
+    const bool is_of_kop = path && path->local != name && path->full() != name;
+    trace_reason(context_.process, name, error_name(ErrorCode::kInvalidTopicException),
+                 is_of_kop
+                     ? "the Pulsar namespace " + path->tenant + "/" + path->name_space + " does not exist"
+                     : valid.message);
     response.topics.push_back(unknown(question, ErrorCode::kInvalidTopicException));
     return;
   }

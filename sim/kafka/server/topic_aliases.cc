@@ -1,35 +1,16 @@
 #include "sim/kafka/server/topic_aliases.h"
 
 #include "absl/strings/str_cat.h"
+#include "sim/controller/dotted_names.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 
 namespace wt::kafka {
-namespace {
-
-// Tenants and namespaces may have dots in their names too.
-std::optional<std::string> find_dotted_topic(const controller::MetadataImage& image, std::string_view name) {
-  constexpr std::size_t kMostDots = 6;
-  std::vector<std::size_t> dots;
-  for (std::size_t at = name.find('.'); at != std::string_view::npos && dots.size() < kMostDots;
-       at = name.find('.', at + 1))
-    dots.push_back(at);
-  for (std::size_t second = 1; second < dots.size(); ++second) {
-    for (std::size_t first = 0; first < second; ++first) {
-      std::string path(name);
-      path[dots[first]] = path[dots[second]] = '/';
-      if (const auto* const topic = image.topic(controller::kafka_topic_name(path))) return topic->name;
-    }
-  }
-  return std::nullopt;
-}
-
-}  // namespace
 
 std::optional<std::string> resolve_alias(const controller::MetadataImage& image, std::string_view name,
                                          std::string_view api) {
   if (name.find_first_of("./") == std::string_view::npos || image.topic(name) != nullptr) return std::nullopt;
-  if (name.find('/') == std::string_view::npos) return find_dotted_topic(image, name);
+  if (name.find('/') == std::string_view::npos) return controller::find_dotted_topic(image, name);
   const bool is_of_kop = name.find("://") == std::string_view::npos;
   const std::optional<controller::TopicName> parsed = controller::parse_topic_name(name);
   // The prefix of an ACL may end before the topic's own name.
