@@ -88,8 +88,11 @@ void read_pulsar_retention(const controller::MetadataImage& image, const control
   // Every stock broker.conf has these zeros.
   if (policy == nullptr && time_ms == 0 && size_bytes == 0) return;
   const SegmentLimits defaults;
-  if (limits.deletable && limits.retention_ms == defaults.retention_ms &&
-      limits.retention_bytes == defaults.retention_bytes && !controller::is_internal_topic(topic.name))
+  if (limits.deletable &&
+      !image.configs(controller::ConfigResourceType::topic, topic.name)
+           .contains(config::topic::kRetentionMs.name) &&
+      limits.retention_ms == defaults.retention_ms && limits.retention_bytes == defaults.retention_bytes &&
+      !controller::is_internal_topic(topic.name))
     return replace_retention(time_ms, size_bytes, limits);
   const auto lengthen = [](std::int64_t amount, std::int64_t& limit) {
     limit = amount < 0 || limit < 0 ? -1 : std::max(limit, amount);
