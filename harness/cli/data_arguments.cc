@@ -111,7 +111,8 @@ void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& res
           "Split each line of every TOPIC=FILE into a key and a value at the first SEP, such as '|', or "
           "'\\t' for a tab")
       ->option_text("SEP")
-      ->check(check_not_empty)
+      ->check(
+          [](const std::string& text) { return std::string(text.empty() ? "The separator is empty." : ""); })
       ->needs(load);
   serve
       .add_flag("--shift-timestamps", data.shift_timestamps,

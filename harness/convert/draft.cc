@@ -410,16 +410,28 @@ void Draft::finish() {
   const auto retries = retries_of_held(actions);
   settle_sends();
   // A simulated producer repeats by itself a batch whose response a fault has taken.
-  std::map<std::size_t, std::pair<Record::Content, Detail>> struck;
+  std::map<std::string, std::pair<ActionRef, Detail>> struck;
   std::optional<Detail> last_hit;
   for (auto at = actions.begin(); at != actions.end(); ++at) {
     if (at->kind == Action::Kind::hit) last_hit = at->needs;
     if (!at->client || !at->has_effect) continue;
     const std::optional<Detail> fault = std::exchange(at->needs, {});
     if (at->kind != Action::Kind::send) continue;
-    const auto before = struck.extract(*at->client);
-    if (before && before.mapped().first == at->records.front().content()) at->unless = before.mapped().second;
-    if (fault && fault == last_hit) struck[*at->client] = {at->records.front().content(), *fault};
+    // A Pulsar producer that has reconnected counts as another client.
+    const Client& sender = client(*at->client);
+    const std::string who =
+        sender.kind == "pulsar_producer" ? sender.name + " " + at->place.first : std::to_string(*at->client);
+    const auto before = struck.extract(who);
+    if (before && before.mapped().first->records.front().content() == at->records.front().content()) {
+      // The records that the client has added to its retry need a send of their own.
+      if (const auto count = std::ssize(before.mapped().first->records); count < std::ssize(at->records)) {
+        Records& rest = actions.insert(std::next(at), *at)->records;
+        rest.erase(rest.begin(), rest.begin() + count);
+        at->records.erase(at->records.begin() + count, at->records.end());
+      }
+      at->unless = before.mapped().second;
+    }
+    if (fault && fault == last_hit) struck[who] = {at, *fault};
   }
   // With its hold, the first attempt stands for both, because a simulated client retries too.
   for (const auto& [held, retry] : retries) {

@@ -90,7 +90,7 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(flatten(bytes).from(sizeof(std::uint32_t)));
     if (!frame.ok()) return;
     if (const auto ready = command_in<pulsar::CommandProducerSuccess>(*frame)) {
-      if (ready->producer_ready) start(connection, ready->request_id, producers_);
+      if (ready->producer_ready) start(connection, ready->request_id, producers_, ready->topic_epoch);
     } else if (const auto success = command_in<pulsar::CommandSuccess>(*frame)) {
       start(connection, success->request_id, consumers_);
     } else if (const auto error = command_in<pulsar::CommandError>(*frame)) {
@@ -128,7 +128,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     Client client;
     Place place;
     std::uint64_t id = 0;
-    bool returns = false;  // It is an exclusive producer that has been attached before.
+    std::optional<std::uint64_t>
+        topic_epoch{};  // That of an exclusive producer that has been attached before.
   };
 
   // Returns them by their index in the batch.
@@ -195,7 +196,7 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const auto mode = static_cast<std::size_t>(command.producer_access_mode);
     if (mode > 0 && mode < kModes.size()) client.options["access_mode"] = kModes[mode];
     ask(subject, command, command.producer_id, std::move(client));
-    openings_[{subject.connection, command.request_id}].returns = command.topic_epoch.has_value();
+    openings_[{subject.connection, command.request_id}].topic_epoch = command.topic_epoch;
   }
   // Most consumers have random names, so they are named after their subscription.
   void ask_to_consume(const CommandSubject& subject, const pulsar::CommandSubscribe& command) {
@@ -213,7 +214,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     ask(subject, command, command.consumer_id, std::move(client));
   }
   // A link belongs to the latest such client, unless that one is gone or has the partition already.
-  void start(ConnectionId connection, std::uint64_t request, std::map<Id, Link>& links) {
+  void start(ConnectionId connection, std::uint64_t request, std::map<Id, Link>& links,
+             std::optional<std::uint64_t> topic_epoch = std::nullopt) {
     const auto asked = openings_.extract({connection, request});
     if (!asked) return;
     const Opening& opening = asked.mapped();
@@ -233,6 +235,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     // After a change of policy, the same client may be refused anew.
     refused_.erase(latest.first->first + pulsar::server_error_name(pulsar::ServerError::incompatible_schema));
     draft_.see(client, connection);
+    if (topic_epoch && opening.client.options.contains("access_mode"))
+      holders_[{opening.place, *topic_epoch}] = client;
     links[{connection, opening.id}] = {client, opening.place};
   }
   void refuse_start(const Opening& opening, pulsar::ServerError error) {
@@ -243,12 +247,13 @@ class PulsarClients final : public pulsar::CommandWatcher {
     // Clients ask again and again, and for each partition.
     if (!refused_.insert(identity + name).second) return;
     const auto known = latest_.find(identity);
-    if (!opening.returns || known == latest_.end())
+    if (!opening.topic_epoch || known == latest_.end())
       return draft_.add_refused({.kind = Action::Kind::start, .client = draft_.add_client(opening.client)},
                                 name);
+    const auto holder = holders_.find({opening.place, *opening.topic_epoch});
     // A producer that comes back and is refused fails its sends without any command.
     draft_.add_refused({.kind = Action::Kind::send,
-                        .client = known->second,
+                        .client = holder == holders_.end() ? known->second : holder->second,
                         .records = {{.place = opening.place, .value = kUnsentValue}},
                         .place = opening.place},
                        name);
@@ -345,6 +350,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
   }
 
   Draft& draft_;
+  // Only the topic epoch tells a zombie from a successor with its name.
+  std::map<std::pair<Place, std::uint64_t>, std::size_t> holders_;
   std::map<Id, Opening> openings_;
   std::map<Id, Link> producers_;
   std::map<Id, Link> consumers_;

@@ -11,6 +11,7 @@
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/schema.h"
 #include "harness/simulation/replay_session.h"
+#include "harness/timeline/mismatches.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
@@ -196,6 +197,10 @@ StatusOr<Transcript> transcribe(const JournalReader& journal) {
   RunTroubles troubles(simulated.cluster());
   const ReplayResult result = replay_into(draft, simulated, journal);
   out.troubles = troubles.finish();
+  for (const Trouble& trouble : out.troubles) {
+    if (trouble.error == kAdvice)
+      out.notes.insert("The scenario is not checked for this advice: " + trouble.text);
+  }
   if (!result.complete)
     out.problem = result.problem.empty() && result.difference ? result.difference->text : result.problem;
   if (!result.equal && !result.made_by.empty()) {

@@ -42,6 +42,11 @@ bool are_similar_topics(const std::string& one, const std::string& other) {
   if (!first || !second || std::abs(std::ssize(first->local) - std::ssize(second->local)) > 1 ||
       digits_in_name(first->local) != digits_in_name(second->local))
     return false;
+  // So do those with a short last part, such as sales-eu and sales-us.
+  const std::size_t last = first->local.find_last_of("-_.");
+  if (last != std::string::npos && first->local.size() - last <= 3 && first->local != second->local &&
+      second->local.starts_with(first->local.substr(0, last + 1)))
+    return false;
   NearestName nearest(first->local);
   nearest.offer(second->local);
   return !nearest.hint().empty();
@@ -65,25 +70,41 @@ std::vector<formats::Entry> sample_entries(const broker::Partition& log, std::in
   return entries;
 }
 
-// Returns the first id of the registry with which a value of the entry begins.
-std::optional<std::int32_t> id_before_value(cluster::commands::RecordCodecs& codecs, const std::string& topic,
-                                            const formats::Entry& entry) {
+// Whether one of the entry's first values passes the test.
+bool has_value_that(const formats::Entry& entry,
+                    absl::FunctionRef<bool(std::span<const std::uint8_t>)> test) {
   constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
   constexpr int kMostRecords = 16;
   const Slice batch = flatten(formats::project_kafka(entry));
   const auto header = formats::parse_batch_header(batch.bytes());
-  if (!header.ok()) return std::nullopt;
+  if (!header.ok()) return false;
   const auto content = formats::BatchRecords::open(batch, *header, kMostContent_bytes);
-  if (!content.ok()) return std::nullopt;
-  codecs.stop_decoding();
+  if (!content.ok()) return false;
   formats::RecordReader reader(*header, content->bytes());
   formats::RecordView record;
   for (int count = 0; count < kMostRecords && reader.next(record); ++count) {
-    formats::RecordView without_headers;
-    without_headers.value = record.value;
-    if (const auto schema = codecs.decode(topic, without_headers).value.schema) return schema->id;
+    if (record.value && test(*record.value)) return true;
   }
-  return std::nullopt;
+  return false;
+}
+
+bool is_json_object(std::span<const std::uint8_t> value) {
+  return !value.empty() && value.front() == '{' &&
+         cluster::parse_object(std::string(value.begin(), value.end())).ok();
+}
+
+// Returns the first id of the registry with which a value of the entry begins.
+std::optional<std::int32_t> id_before_value(cluster::commands::RecordCodecs& codecs, const std::string& topic,
+                                            const formats::Entry& entry) {
+  codecs.stop_decoding();
+  std::optional<std::int32_t> id;
+  has_value_that(entry, [&](std::span<const std::uint8_t> value) {
+    formats::RecordView without_headers;
+    without_headers.value = value;
+    if (const auto schema = codecs.decode(topic, without_headers).value.schema) id = schema->id;
+    return id.has_value();
+  });
+  return id;
 }
 
 // A serializer names the subject after the topic as its client spells that.
@@ -128,11 +149,13 @@ void examine_similar_topics(cluster::Cluster& cluster, const Audience& audience,
 
 std::string registry_data_for_pulsar(cluster::Cluster& cluster, const broker::Partition& log,
                                      std::int64_t from, std::int64_t to, const std::string& type) {
-  if (!cluster.options().registry) return "";
   cluster::commands::RecordCodecs codecs(cluster);
   for (const formats::Entry& entry : sample_entries(log, from, to, true)) {
     const auto written = codecs.schema_of_entry(log.identity().topic, entry);
     if (written != nullptr && written->schema.type != "EXTERNAL") continue;
+    if (type != "JSON" && has_value_that(entry, is_json_object))
+      return absl::StrCat("cannot decode the records of ", log.identity().name(),
+                          " with its Pulsar schema of the type ", type, ": they are JSON text");
     if (const std::optional<std::int32_t> id = id_before_value(codecs, log.identity().topic, entry))
       return absl::StrCat("cannot decode the records of ", log.identity().name(),
                           " with its Pulsar schema of the type ", type, ": they begin with the id ", *id,

@@ -8,6 +8,7 @@
 #include "harness/timeline/text.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/records/record.h"
+#include "sim/formats/records/retry_key.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::harness {
@@ -181,7 +182,7 @@ void Retries::search_twin(Attempt& attempt) {
   while (!attempt.twin && next < std::min(log->high_watermark(), attempt.offset + kFarthestTwin)) {
     std::optional<formats::Entry> other = cached_entry(*log, next, false);
     next = other ? other->header.next_offset() : next + 1;
-    if (other && other->header.base_offset > attempt.offset && other->header.crc == attempt.crc)
+    if (other && other->header.base_offset > attempt.offset && formats::retry_key(*other) == attempt.crc)
       attempt.twin = std::move(other);
   }
 }

@@ -12,6 +12,7 @@ endfunction()
 
 add_conversions(recordings "scenario;merge" Recordings)
 add_conversions(fault_points "interop;registry;clients" FaultPoints)
+add_conversions(diagnosed "interop;registry;clients" Diagnosed)
 if(NOT TARGET rdkafka_services OR NOT TARGET process_billing)
   return()
 endif()

@@ -227,10 +227,12 @@ class Recordings(Conversions):
         self.assertEqual((self.folder / "run.wtj").read_bytes(), whole)
 
 
-def python_with_confluent_kafka():
+def client_python(*packages):
     sys.path.append(str(TESTS / "interop"))  # for the modules that clients.py imports
     clients = runpy.run_path(str(TESTS / "interop/clients.py"))
     try:
+        if packages:
+            return clients["Python"]("record_decoding/round_trip", *packages).prepare("round_trip_python")[0]
         return clients["CLIENTS"]["confluent_kafka"].prepare("confluent_kafka")[0]
     except clients["CannotBeHad"] as reason:
         raise unittest.SkipTest(str(reason)) from None
@@ -250,7 +252,7 @@ class FaultPoints(Conversions):
         self.assertEqual(re.findall(r'value: "(.*?)"', text.split("read_records")[1]), log)
 
     def check_kafka(self, kind, *prefixes, log_kind="shared"):
-        python = python_with_confluent_kafka()
+        python = client_python()
         for point, action in self.points(*prefixes):
             with self.subTest(point=point, action=action, kind=kind):
                 self.wavetank("serve", "--topic", "orders", "--set", "transaction.state.log.num.partitions=1",
@@ -298,10 +300,42 @@ class FaultPoints(Conversions):
                 self.assert_converted(point, action, ["tea"] * (2 if work == "send" else 1))
 
 
+class Diagnosed(Conversions):
+    def story_of(self, situation):
+        python = client_python("confluent-kafka[avro,json,protobuf]==2.16.1", "pulsar-client==3.13.0")
+        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", "--",
+                      python, "-B", TESTS / "convert/diagnosed.py", situation)
+        story = self.wavetank("inspect", "--story", "run.wtj")
+        return story.stdout + story.stderr
+
+    def test_keeps_the_crash_behind_a_duplicate(self):
+        for situation in ("longer_retry", "pulsar_retry"):
+            with self.subTest(situation):
+                self.assertIn("stored a duplicate", self.story_of(situation))
+                self.assertIn('action: "crash"', self.convert("run.wtj"))
+
+    def test_keeps_the_fencing_of_a_namesake(self):
+        self.assertNotIn("malformed", self.story_of("namesake"))
+        self.assertIn('error: "ProducerFenced"', self.convert("run.wtj"))
+
+    def test_notes_advice(self):
+        for situation, text in {"json_for_avro": "are JSON text", "late_subscription": "could have deleted"}.items():
+            with self.subTest(situation):
+                self.assertIn(text, self.story_of(situation))
+                self.assert_in_order(self.convert("run.wtj"), "not checked for this advice", text)
+
+    def test_explains_names(self):
+        self.assertIn("namespace acme/shop does not exist", self.story_of("absent_namespace"))
+        self.assertIn("has the dotted name of orders", self.story_of("hidden_topic"))
+
+    def test_an_explicit_week_outlasts_pulsars_retention(self):
+        self.assertNotIn("diagnosis:", self.story_of("explicit_week"))
+
+
 class Services(Conversions):
     def record_trouble(self, *trouble):
         self.wavetank("serve", "--topic", "orders", "--topic", "payments", "--record", "run.wtj", "--",
-                      python_with_confluent_kafka(), "-B", TESTS / "convert/troubles.py", *trouble)
+                      client_python(), "-B", TESTS / "convert/troubles.py", *trouble)
 
     def test_does_not_call_a_consumer_silent_whose_records_are_shrunk_away(self):
         self.record_trouble("two_readers")

@@ -5,6 +5,7 @@
 #include "sim/pulsar/admin/backlogs.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/stored_entries.h"
+#include "sim/pulsar/topics/subscription_trace.h"
 
 namespace wt::pulsar {
 namespace {
@@ -99,6 +100,8 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
       for (const auto& [key, value] : *read) properties.push_back({key, value});
     }
   }
+  trace_subscription(admin.process(), topic->shared_partition()->identity(), name);
+  admin.process().trace("pulsar.subscription.seeks"_label, mark);
   const SubscriptionPtr subscription = topic->create_durable(name, mark, properties);
   const bool durable = co_await topic->hold(subscription);
   co_return durable ? done() : moved_away();

@@ -106,6 +106,13 @@ Task<bool> Connection::next_frame(FrameBuffer& frames) {
 
 bool Connection::handle(const Frame& frame) {
   if ((this->*find_handler(frame.type))(frame)) return true;
+  // The diagnosis has named the fencing itself.
+  if (static_cast<CommandType>(frame.type) == CommandType::send) {
+    const StatusOr<CommandSend> send = protobuf::decode<CommandSend>(frame.command);
+    const auto sender = send.ok() ? publishers_.find(send->producer_id) : publishers_.end();
+    if (sender != publishers_.end() && sender->second.producer != nullptr && sender->second.producer->fenced)
+      return false;
+  }
   const CommandInfo* const command = find_command(frame.type);
   return refuse_frame(
       "pulsar.refused.command"_label, frame.type,
