@@ -27,6 +27,8 @@ class Pair:
         return HERE / "services" / (self.service or self.name)
 
 
+_FASTSTREAM_0_6 = ("aiokafka==0.12.0", "fast-depends==3.0.3", "pydantic==2.10.6", "anyio==4.8.0")
+
 PAIRS = (
     Pair("aiokafka_coordinator", "aiokafka", affected="0.12.0", repaired="0.14.0",
          report="https://github.com/aio-libs/aiokafka/issues/1134",
@@ -36,6 +38,27 @@ PAIRS = (
          report="https://github.com/aio-libs/aiokafka/issues/781",
          harm="A consumer cannot pass an abort marker without records.",
          verdicts=("stuck",), unrelated=("evict",), requirements=("kafka-python==2.0.2", "setuptools==65.5.0")),
+    Pair("arroyo_backpressure", "sentry-arroyo", affected="2.14.16", repaired="2.14.17",
+         report="https://github.com/getsentry/arroyo/pull/299",
+         harm="After a rebalance under backpressure, a record is submitted twice.",
+         verdicts=("duplicate",), requirements=("confluent-kafka==2.3.0",)),
+    Pair("arroyo_unfold", "sentry-arroyo", affected="2.20.5", repaired="2.20.6",
+         report="https://github.com/getsentry/arroyo/pull/433",
+         harm="Backpressure leads into an endless loop.",
+         verdicts=("stuck",), requirements=("confluent-kafka==2.8.2",)),
+    Pair("concurrent_commit", "faststream-concurrent-aiokafka", affected="0.3.3", repaired="0.3.4",
+         report="https://github.com/modern-python/faststream-concurrent-aiokafka/pull/10",
+         harm="A commit for a partition that has moved away is retried for ever.",
+         verdicts=("stuck",), requirements=("faststream==0.6.7", *_FASTSTREAM_0_6)),
+    Pair("faststream_autocommit", "faststream", affected="0.6.2", repaired="0.6.3",
+         report="https://github.com/ag2ai/faststream/pull/2612",
+         harm="Offsets are committed automatically, whatever the policy for acknowledgements.",
+         verdicts=("lost",), requirements=_FASTSTREAM_0_6, extras="[kafka]"),
+    Pair("faststream_nack", "faststream", affected="0.5.17", repaired="0.5.18",
+         report="https://github.com/ag2ai/faststream/pull/1678",
+         harm="A record whose handler has failed is not delivered again.",
+         verdicts=("lost",), extras="[kafka]",
+         requirements=("aiokafka==0.11.0", "fast-depends==2.4.12", "pydantic==2.8.2", "anyio==4.8.0")),
     Pair("faststream_publish", "faststream", affected="0.5.22", repaired="0.5.23",
          report="https://github.com/ag2ai/faststream/issues/1748",
          harm="The input is committed before the output is acknowledged.",
@@ -84,6 +107,10 @@ PAIRS = (
          report="https://github.com/apache/pulsar-client-cpp/pull/473",
          harm="A consumer without a queue asks for no message after a reconnection.",
          verdicts=("stuck",)),
+    Pair("quix_latest", "quixstreams", affected="3.13.0", repaired="3.13.1",
+         report="https://github.com/quixio/quix-streams/pull/817",
+         harm="With `latest`, the recovery of state begins at the end of the changelog, and never finishes.",
+         verdicts=("stuck",), requirements=("confluent-kafka==2.8.2",)),
     Pair("quix_recovery", "quixstreams", affected="3.24.0", repaired="3.25.0",
          report="https://github.com/quixio/quix-streams/pull/1125",
          harm="A partition stays paused after a rebalance during the recovery of state.",

@@ -1,0 +1,36 @@
+"""Bills each order with Arroyo, with a bound on the invoices that are in flight."""
+import json
+import os
+import signal
+import time
+from collections.abc import Mapping
+
+from arroyo.backends.kafka import KafkaConsumer, KafkaPayload, KafkaProducer, build_kafka_consumer_configuration
+from arroyo.commit import IMMEDIATE
+from arroyo.processing import StreamProcessor
+from arroyo.processing.strategies import CommitOffsets, ProcessingStrategy, ProcessingStrategyFactory, Produce, RunTask
+from arroyo.types import Commit, Message, Partition, Topic
+
+settings = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": "billing"}
+producer = KafkaProducer({**settings, "enable.idempotence": True})
+
+
+def bill(message: Message[KafkaPayload]) -> KafkaPayload:
+    order = json.loads(message.payload.value)
+    time.sleep(0.3)  # Stands for the work of billing.
+    invoice = {"invoice": order["order"], "amount": order["amount"]}
+    return KafkaPayload(message.payload.key, json.dumps(invoice).encode(), [])
+
+
+class Billing(ProcessingStrategyFactory[KafkaPayload]):
+    def create_with_partitions(self, commit: Commit, partitions: Mapping[Partition, int]) -> ProcessingStrategy:
+        return RunTask(bill, Produce(producer, Topic("invoices"), CommitOffsets(commit), max_buffer_size=6))
+
+
+consumer = KafkaConsumer(build_kafka_consumer_configuration(settings, "billing", auto_offset_reset="earliest"))
+processor = StreamProcessor(consumer, Topic("orders"), Billing(), IMMEDIATE, join_timeout=5)
+signal.signal(signal.SIGTERM, lambda *_: processor.signal_shutdown())
+try:
+    processor.run()
+finally:
+    producer.close().result()
