@@ -145,11 +145,18 @@ void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std
   run.set_check(output);
 }
 
-bool ServicePlayer::shares_outside() const {
+void ServicePlayer::deliver_logs() const {
+  process::deliver_logs(sandbox_);
+}
+
+bool ServicePlayer::has_logs() const {
   std::error_code ignored;
-  const bool has_logs = std::filesystem::exists(sandbox_.logs(), ignored) &&
-                        !std::filesystem::is_empty(sandbox_.logs(), ignored);
-  return !setup_.options.outside_ports.empty() || !setup_.outside_paths.empty() || has_logs ||
+  return std::filesystem::exists(sandbox_.logs(), ignored) &&
+         !std::filesystem::is_empty(sandbox_.logs(), ignored);
+}
+
+bool ServicePlayer::shares_outside() const {
+  return !setup_.options.outside_ports.empty() || !setup_.outside_paths.empty() || has_logs() ||
          check_place_ == CheckPlace::outside;
 }
 
@@ -172,7 +179,8 @@ std::vector<std::string> ServicePlayer::new_warnings() {
   std::erase_if(paths, [this](const std::string& path) {
     std::error_code ignored;
     return std::filesystem::is_symlink(sandbox_.logs() + path, ignored) &&
-           std::filesystem::exists(path, ignored);
+           (std::filesystem::exists(path, ignored) ||
+            std::filesystem::is_directory(sandbox_.spool() + path, ignored));
   });
   if (paths.empty()) return warnings;
   const bool has_more = paths.size() > kMostNamed;
@@ -354,7 +362,9 @@ void ServicePlayer::serve(ws::Run& run) {
   }
   ws::PeerGroup peers(impl, peers_, names_.front());
   peers.start();
-  if (script.shifts_sequences) peers.check(process::Postgres::sequence_shift(oracle::SerialIds::kShifted));
+  using Ids = oracle::SerialIds;
+  if (script.shifts_sequences)
+    peers.check(process::Postgres::sequence_shift(Ids::kShifted, Ids::kRangeWidth, Ids::kRanges));
   const std::size_t number = number_of(script.run);
   const std::list<ws::Process> processes = start_services(run, number);
   std::exception_ptr ending;
@@ -369,7 +379,8 @@ void ServicePlayer::serve(ws::Run& run) {
   if (!setup_.check.empty() && !settings_.is_interrupted()) {
     if (check_place_ == CheckPlace::open && !impl.failed()) try_check_inside(impl, peers, number);
     if (check_place_ == CheckPlace::outside) {
-      ws::supervisor_of(impl)->deliver_logs();
+      ws::supervisor_of(impl)->spool_logs();
+      deliver_logs();
       impl.set_check(check(impl.cluster(), number, processes.front().folder()));
     }
     if (check_place_ == CheckPlace::inside && !impl.failed())

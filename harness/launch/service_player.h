@@ -44,6 +44,8 @@ class ServicePlayer final : public search::Player {
   void release() override { player_->release(); }
   // Returns what the runs of all jobs have warned of since the last call, and the changes that were dropped.
   std::vector<std::string> new_warnings();
+  void deliver_logs() const;
+  bool has_logs() const;
 
  private:
   enum class CheckPlace : std::uint8_t { open, inside, outside };

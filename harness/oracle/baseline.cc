@@ -414,8 +414,10 @@ StatusOr<std::vector<std::string>> unmatched_promises(std::span<const Baseline> 
     if (promise.exactly_once && baselines.front().promises.allows(VerdictKind::duplicate, promise.topic))
       warnings.push_back(printable(promise.text()) + " has no effect, because duplicates are allowed there.");
     if (!unmatched.empty() && promise.option.empty())
-      warnings.push_back(printable(promise.text()) + " matches " + unmatched +
-                         " of the runs without faults.");
+      warnings.push_back(
+          printable(promise.text()) + " matches " + unmatched + " of the runs without faults." +
+          (has_topic && !promise.latest.empty() ? " It still leaves out all but the last record of each key."
+                                                : ""));
   }
   return warnings;
 }

@@ -196,9 +196,15 @@ Judgement decide(const Baseline* baseline, const Observation& run, const FaultFa
     result = judge_effects(*baseline, run, faults, controls);
   if (const VerdictKind kind = result.verdict.kind;
       is_survival(kind) || kind == VerdictKind::stuck || kind == VerdictKind::test_fails) {
-    result.verdict.known_defect = known_failed_start(run.history, faults, !is_survival(kind));
-    if (!result.verdict.known_defect.empty() && !is_survival(kind))
+    const KnownStall start = known_failed_start(run.history, faults, !is_survival(kind));
+    if (is_survival(kind)) {
+      result.verdict.known_defect = start.defect;
+    } else if (!start.defect.empty() && baseline != nullptr &&
+               explains_undone_work(start, *baseline, run.history,
+                                    progress_of(*baseline, faults, run.history))) {
+      result.verdict.known_defect = start.defect;
       result.verdict.kind = VerdictKind::not_judged;
+    }
   }
   if (run.abort) return judge_abort(baseline, run, faults, std::move(result));
   if (!is_survival(result.verdict.kind)) return result;

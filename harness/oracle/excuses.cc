@@ -29,7 +29,7 @@ std::set<std::string> words_in_value(const WrittenRecord& record) {
   return words;
 }
 
-bool is_failure_result(Account& account, const WrittenRecord& record) {
+bool has_failure_mark(Account& account, const WrittenRecord& record) {
   const std::vector<std::string>& failures = account.expected(record.at.topic).masks().promise().failures;
   Cuts cuts;
   for (const std::string& failure : failures) add_cut_for(failure.substr(0, failure.find('=')), cuts);
@@ -99,6 +99,24 @@ Records inputs_in_flight(const Account& account, std::size_t request) {
     }
   }
   return inputs;
+}
+
+// A result that names only inputs which the service was not handling is a wrong one.
+bool is_failure_result(Account& account, const WrittenRecord& result) {
+  if (!has_failure_mark(account, result) || !result.write()) return false;
+  const Records open = inputs_in_flight(account, *result.write());
+  const auto names_other = [&](const auto& is_named) {
+    return std::ranges::none_of(open, is_named) &&
+           std::ranges::any_of(account.writes.by_test, [&](const auto& topic) {
+             const auto is_of_topic = [&topic](const WrittenRecord* one) {
+               return one->at.topic == topic.first;
+             };
+             return std::ranges::any_of(open, is_of_topic) && std::ranges::any_of(topic.second, is_named);
+           });
+  };
+  return !names_other([&result](const WrittenRecord* input) { return carries(result, *input); }) &&
+         !names_other(
+             [&result](const WrittenRecord* input) { return input->key && input->key == result.key; });
 }
 
 // Returns the test's record behind an input, which may be that of a later stage, or null if it is not
@@ -219,9 +237,12 @@ std::size_t take_letters_of_inputs(Account& account) {
   if (!faults.lasts && letters.size() > faults.count &&
       !has_output_after(account, account.history.time_of_write(*letters.back().row->record))) {
     for (const Difference& letter : letters) account.unexplained.push_back(describe(letter));
-    account.note({VerdictKind::unexplained, letters.back().topic,
-                  "More records went to dead letters than requests have failed, and no later output shows "
-                  "that the service has recovered."});
+    account.note(
+        {.kind = VerdictKind::unexplained,
+         .topic = letters.back().topic,
+         .sentence = "More records went to dead letters than requests have failed, and no later output shows "
+                     "that the service has recovered.",
+         .symptom = Symptom::recovery_unseen});
   }
   return letters.size();
 }

@@ -178,7 +178,7 @@ KnownStall known_stall(const History& history, const FaultFacts& faults) {
   return {};
 }
 
-std::string known_failed_start(const History& history, const FaultFacts& faults, bool must_last) {
+KnownStall known_failed_start(const History& history, const FaultFacts& faults, bool must_last) {
   const auto shows_it = [&](const ClientRequest& one) {
     const auto is_later_work = [&one](const ClientRequest& other) {
       return other.api == "ACK" && other.time_ns > one.time_ns && other.topics == one.topics &&
@@ -189,8 +189,20 @@ std::string known_failed_start(const History& history, const FaultFacts& faults,
            is_only_subscription(one, history, faults.error_delay_ns) &&
            (!must_last || std::ranges::none_of(history.requests, is_later_work));
   };
-  if (!faults.gives_retriable_error || std::ranges::none_of(history.requests, shows_it)) return "";
-  return "Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error";
+  const auto hit = std::ranges::find_if(history.requests, shows_it);
+  if (!faults.gives_retriable_error || hit == history.requests.end()) return {};
+  return {"Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error", hit->pid};
+}
+
+bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const History& history,
+                          const Progress& progress) {
+  std::set<std::string> others = progress.unread;
+  others.insert(progress.uncommitted.begin(), progress.uncommitted.end());
+  for (const Activity& reader : baseline.roles.activities) {
+    if (!reader.writes && service_of(baseline.first(), reader.pid) == service_of(history, stall.pid))
+      others.erase(reader.topic);
+  }
+  return others.empty();
 }
 
 }  // namespace wt::harness::oracle

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/oracle/observation.h"
+#include "harness/oracle/progress.h"
 
 namespace wt::harness::oracle {
 
@@ -19,6 +20,10 @@ KnownStall known_stall(const traffic::History& history, const FaultFacts& faults
 
 // Returns a defect through which a consumer cannot be created, or nothing. With `must_last`, the
 // subscription has acknowledged nothing since, so the defect explains undone work.
-std::string known_failed_start(const traffic::History& history, const FaultFacts& faults, bool must_last);
+KnownStall known_failed_start(const traffic::History& history, const FaultFacts& faults, bool must_last);
+
+// Whether all undone work belongs to the service of the stalled process.
+bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const traffic::History& history,
+                          const Progress& progress);
 
 }  // namespace wt::harness::oracle

@@ -333,17 +333,10 @@ class Judge {
 
   // --- work that is left ---
 
-  // A library's stall explains only the undone work of its own process.
   std::string defect_behind_undone_work() const {
     const KnownStall stall = known_stall(history_, faults_);
-    if (stall.defect.empty()) return "";
-    std::set<std::string> others = progress_.unread;
-    others.insert(progress_.uncommitted.begin(), progress_.uncommitted.end());
-    for (const Activity& reader : baseline_.roles.activities) {
-      if (!reader.writes && service_of(baseline_.first(), reader.pid) == service_of(history_, stall.pid))
-        others.erase(reader.topic);
-    }
-    return others.empty() ? stall.defect : "";
+    return !stall.defect.empty() && explains_undone_work(stall, baseline_, history_, progress_) ? stall.defect
+                                                                                                : "";
   }
 
   // Whether the service has received all of that input which the brokers still have.

@@ -1,10 +1,12 @@
 #include "harness/oracle/serial_ids.h"
 
 #include <absl/strings/numbers.h>
+#include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <list>
 
+#include "harness/oracle/expected_output.h"
 #include "harness/oracle/masks.h"
 
 namespace wt::harness::oracle {
@@ -19,13 +21,20 @@ std::vector<std::string_view> numbers_in(std::string_view text) {
   return numbers;
 }
 
+// Returns the range of the shifted sequence that has given this number. A client that draws blocks of ids may
+// use those below the number that it got.
+std::optional<std::int64_t> range_of(std::string_view digits) {
+  constexpr std::int64_t kLowest = SerialIds::kShifted - SerialIds::kRangeWidth / 10;
+  std::int64_t number = 0;
+  if (!absl::SimpleAtoi(std::string(digits), &number) || number < kLowest) return std::nullopt;
+  const std::int64_t range = (number - kLowest) / SerialIds::kRangeWidth;
+  return range < SerialIds::kRanges ? std::optional(range) : std::nullopt;
+}
+
 std::set<std::size_t> places_of_ids(std::string_view text) {
-  constexpr std::int64_t kMostIds = 100'000;
   std::set<std::size_t> places;
   for (std::size_t place = 0; const std::string_view digits : numbers_in(text)) {
-    std::int64_t number = 0;
-    if (absl::SimpleAtoi(std::string(digits), &number) && std::abs(number - SerialIds::kShifted) < kMostIds)
-      places.insert(place);
+    if (range_of(digits)) places.insert(place);
     ++place;
   }
   return places;
@@ -43,7 +52,7 @@ std::string without_numbers_at(const std::set<std::size_t>& places, const std::s
   return rest;
 }
 
-std::size_t count_texts_at(const std::string& path, const Records& records) {
+std::set<std::string> texts_at(const std::string& path, const Records& records) {
   Cuts cuts;
   add_cut_for(path, cuts);
   std::set<std::string> texts;
@@ -52,12 +61,12 @@ std::size_t count_texts_at(const std::string& path, const Records& records) {
       if (part.path == path) texts.insert(part.text);
     }
   }
-  return texts.size();
+  return texts;
 }
 
 }  // namespace
 
-SerialIds::SerialIds(const Baseline& baseline, const Observation& shifted) {
+SerialIds::SerialIds(const Baseline& baseline, const Observation& shifted) : shifted_(shifted) {
   const Writes writes(shifted.history, baseline.roles);
   for (const auto& [topic, output] : baseline.outputs) learn_topic(topic, writes.of_service(topic));
   if (!baseline.check || !shifted.check) return;
@@ -81,7 +90,7 @@ void SerialIds::learn_topic(const std::string& topic, const Records& records) {
   }
   Promise promise{.topic = topic};
   for (const auto& [path, count] : counts) {
-    (count_texts_at(path, records) == count ? promise.ids : promise.varies).push_back(path);
+    (texts_at(path, records).size() == count ? promise.ids : promise.varies).push_back(path);
     if (is_below(path, "key")) promise.varies.emplace_back("partition");
   }
   if (!counts.empty()) promises_.push_back(std::move(promise));
@@ -94,13 +103,18 @@ bool SerialIds::may_explain(const Judgement& judgement) {
          std::ranges::any_of(judgement.check_lines, is_new_line);
 }
 
+const std::set<std::size_t>* SerialIds::places_in(const std::string& line) const {
+  const auto places = std::ranges::find_if(
+      places_, [&](const auto& one) { return lines_.contains(without_numbers_at(one, line)); });
+  return places == places_.end() ? nullptr : &*places;
+}
+
 Observation SerialIds::masked(Observation run) const {
   if (!run.check || run.check->exit_code != 0) return run;
   std::string text;
   for (const std::string& line : lines_only_in(*run.check, {})) {
-    const auto places = std::ranges::find_if(
-        places_, [&](const auto& one) { return lines_.contains(without_numbers_at(one, line)); });
-    text += (places == places_.end() ? line : without_numbers_at(*places, line)) + "\n";
+    const std::set<std::size_t>* const places = places_in(line);
+    text += (places == nullptr ? line : without_numbers_at(*places, line)) + "\n";
   }
   run.check->text = std::move(text);
   return run;
@@ -127,10 +141,56 @@ bool SerialIds::has_more_ids(const Baseline& baseline, const History& history) c
   return std::ranges::any_of(promises_, [&](const Promise& promise) {
     return std::ranges::any_of(promise.varies, [&](const std::string& path) {
       return path != "partition" &&
-             count_texts_at(path, writes.of_service(promise.topic)) >
-                 count_texts_at(path, baseline.writes->runs.front().of_service(promise.topic));
+             texts_at(path, writes.of_service(promise.topic)).size() >
+                 texts_at(path, baseline.writes->runs.front().of_service(promise.topic)).size();
     });
   });
+}
+
+SerialIds::Numbers SerialIds::numbers_of(const Baseline& without_ids, const Observation& run) const {
+  Numbers numbers;
+  const auto add = [&numbers](const std::string& rest, const std::string& text) {
+    for (std::size_t place = 0; const std::string_view digits : numbers_in(text))
+      numbers.emplace_back(Slot(rest, place++), digits);
+  };
+  for (const std::string& line : lines_only_in(run.check.value_or(CheckOutput()), {})) {
+    if (const auto* const places = places_in(line)) add(without_numbers_at(*places, line), line);
+  }
+  const Writes writes(run.history, without_ids.roles);
+  for (const Promise& promise : promises_) {
+    if (!without_ids.outputs.contains(promise.topic)) continue;
+    std::vector<std::string> paths = promise.ids;
+    paths.insert(paths.end(), promise.varies.begin(), promise.varies.end());
+    const Masks& masks = without_ids.outputs.at(promise.topic)->masks();
+    for (const Row& row : masks.rows(writes.of_service(promise.topic), writes)) {
+      for (const std::string& path : paths) {
+        for (const std::string& text : texts_at(path, {row.record}))
+          add(absl::StrCat(promise.topic, " ", path, " ", row.form), text);
+      }
+    }
+  }
+  return numbers;
+}
+
+// Whether the lines and records that share an id without faults still share one, and no others do.
+bool SerialIds::keeps_references(const Baseline& without_ids, const Observation& run) const {
+  const Numbers usual = numbers_of(without_ids, shifted_);
+  const Numbers found = numbers_of(without_ids, run);
+  const std::map<Slot, std::string> present(found.begin(), found.end());
+  std::map<Slot, std::int64_t> ranges;
+  for (const auto& [slot, digits] : usual) {
+    if (const auto range = range_of(digits); range && present.contains(slot)) ranges[slot] = *range;
+  }
+  const auto uses_of_ids = [&ranges](const Numbers& numbers) {
+    std::map<std::pair<std::int64_t, std::string>, std::set<Slot>> by_id;
+    for (const auto& [slot, digits] : numbers) {
+      if (ranges.contains(slot)) by_id[{ranges.at(slot), digits}].insert(slot);
+    }
+    std::set<std::set<Slot>> uses;
+    for (auto& [id, slots] : by_id) uses.insert(std::move(slots));
+    return uses;
+  };
+  return std::ranges::includes(uses_of_ids(usual), uses_of_ids(found));
 }
 
 std::optional<Judgement> SerialIds::survival(const Baseline& baseline, const Observation& run,
@@ -138,7 +198,7 @@ std::optional<Judgement> SerialIds::survival(const Baseline& baseline, const Obs
                                              const RoleOverrides& overrides) const {
   if ((promises_.empty() && lines_.empty()) || has_more_ids(baseline, run.history)) return std::nullopt;
   const std::optional<Baseline> usual = masked(baseline, overrides);
-  if (!usual) return std::nullopt;
+  if (!usual || !keeps_references(*usual, run)) return std::nullopt;
   std::list<Observation> runs;
   std::list<Baseline> baselines;
   Controls others = controls;

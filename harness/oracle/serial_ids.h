@@ -10,6 +10,9 @@ namespace wt::harness::oracle {
 class SerialIds {
  public:
   static constexpr std::int64_t kShifted = 765'400'000;
+  // Each sequence has a range of its own behind kShifted, so equal numbers are one id.
+  static constexpr std::int64_t kRangeWidth = 10'000;
+  static constexpr std::int64_t kRanges = 100;
 
   // `shifted` is a run without faults in which every sequence has gone on behind kShifted.
   SerialIds(const Baseline& baseline, const Observation& shifted);
@@ -22,11 +25,19 @@ class SerialIds {
                                     const RoleOverrides& overrides) const;
 
  private:
+  // The text of a line or a record without its ids, and the place of a number in it.
+  using Slot = std::pair<std::string, std::size_t>;
+  using Numbers = std::vector<std::pair<Slot, std::string>>;
+
+  const std::set<std::size_t>* places_in(const std::string& line) const;
+  Numbers numbers_of(const Baseline& without_ids, const Observation& run) const;
+  bool keeps_references(const Baseline& without_ids, const Observation& run) const;
   void learn_topic(const std::string& topic, const Records& records);
   Observation masked(Observation run) const;
   std::optional<Baseline> masked(const Baseline& baseline, const RoleOverrides& overrides) const;
   bool has_more_ids(const Baseline& baseline, const History& history) const;
 
+  Observation shifted_;
   std::vector<Promise> promises_;
   std::set<std::string> lines_;             // of the check, without their ids
   std::set<std::set<std::size_t>> places_;  // of the ids among the numbers of a line

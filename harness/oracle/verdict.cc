@@ -69,6 +69,7 @@ constexpr auto kSymptoms = std::to_array<SymptomRow>({
     {Symptom::not_recovered, "not-recovered"},
     {Symptom::handover_copy, "handover-copy"},
     {Symptom::diverts_for_good, "diverts-for-good"},
+    {Symptom::recovery_unseen, "recovery-unseen"},
 });
 
 template <class Row, std::size_t Size>

@@ -80,6 +80,7 @@ enum class Symptom : std::uint8_t {
   not_recovered,
   handover_copy,
   diverts_for_good,
+  recovery_unseen,
 };
 std::string symptom_name(Symptom symptom);  // "changed-record"
 std::optional<Symptom> symptom_from_name(const std::string& name);

@@ -70,9 +70,9 @@ CallTap::Passage CallTap::on_request(std::int64_t link, std::string_view bytes) 
     Call& call = calls_[watched.latest->call];
     call.data = watched.requests.message().path() + " " + watched.requests.message().body;
     std::string request = std::exchange(watched.request, {});
-    const bool is_first_of_its_kind =
-        !std::exchange(call.is_safe() ? has_safe_request_ : has_unsafe_request_, true);
-    if (!is_first_of_its_kind || request.size() > kMostKeptRequest_bytes) continue;
+    if (call.is_safe() && std::exchange(has_safe_request_, true)) continue;
+    if (kept_bytes_ + request.size() > kMostKeptRequest_bytes) continue;
+    kept_bytes_ += request.size();
     call.request = std::move(request);
     call.port = watched.port;
   }

@@ -70,7 +70,7 @@ class CallTap {
   std::size_t counted_ = 0;
   bool has_passed_limit_ = false;
   bool has_safe_request_ = false;
-  bool has_unsafe_request_ = false;
+  std::size_t kept_bytes_ = 0;
 };
 
 }  // namespace wt::harness::process

@@ -14,6 +14,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <tuple>
 
 #include "harness/process/problem.h"
@@ -228,15 +229,35 @@ void Overlay::note_read(std::uint64_t log) const {
   if (logs_.contains(log)) SharedLines(sandbox_.read_logs()).add(logs_.at(log).path);
 }
 
-void Overlay::deliver_logs() {
+void deliver_logs(const Sandbox& sandbox) {
+  namespace fs = std::filesystem;
+  const std::set<std::string> read = SharedLines(sandbox.read_logs()).all();
+  const std::string own = absl::StrCat(sandbox.spool(), "-", ::getpid());
+  std::vector<std::string> paths;
+  std::error_code error;
+  for (const fs::directory_entry& one : fs::recursive_directory_iterator(sandbox.spool(), error)) {
+    if (one.is_regular_file(error)) paths.push_back(one.path().string().substr(sandbox.spool().size()));
+  }
+  for (const std::string& path : paths) {
+    // Another job may take the file first.
+    if (read.contains(path) || ::rename((sandbox.spool() + path).c_str(), own.c_str()) != 0) continue;
+    std::ostringstream lines;
+    lines << std::ifstream(own).rdbuf();
+    if (!append_to_file(path, lines.view()))
+      SharedLines(sandbox.warnings()).add("The log '" + printable(path) + "' cannot be written.");
+  }
+}
+
+void Overlay::spool_logs() {
   for (auto& [key, log] : logs_) {
     const bool is_private =
         sandbox_.is_isolated || SharedLines(sandbox_.read_logs()).all().contains(log.path);
-    if (!is_private && append_to_file(log.path, std::exchange(log.lines, {}))) {
+    if (!is_private && append_to_file(sandbox_.spool() + log.path, std::exchange(log.lines, {}))) {
       SharedLines(sandbox_.warnings())
           .add(log.writer + " appends to '" + printable(log.path) +
                "', which is outside its folder. A variable names it, so the real file gets the lines of "
-               "every run, and no run sees those of another. --isolated prevents that.");
+               "every run, unless a later run reads it. No run sees the lines of another. --isolated "
+               "prevents that.");
     } else if (!is_in_working_folder(log.path)) {
       SharedLines(sandbox_.dropped_paths()).add(log.path);
     }

@@ -26,6 +26,10 @@ namespace wt::harness::process {
 // Copies a regular file with its attributes, or throws a std::system_error.
 void copy_content(const std::string& from, const std::string& to);
 
+// Appends the spooled lines to the real files. Only the end of a search shows whether a file is read, and so
+// is state and no log.
+void deliver_logs(const Sandbox& sandbox);
+
 class Overlay {
  public:
   Overlay(Sandbox sandbox, std::string run_folder)
@@ -40,8 +44,7 @@ class Overlay {
   void name_writer(std::uint64_t log, const std::string& name) { logs_[log].writer = name; }
   void append(std::uint64_t log, std::string_view bytes) { logs_.at(log).lines += bytes; }
   void note_read(std::uint64_t log) const;
-  // Appends to the real files. Only the end of a run shows whether one is read, and so is state and no log.
-  void deliver_logs();
+  void spool_logs();
 
  private:
   struct Log {

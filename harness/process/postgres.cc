@@ -145,11 +145,14 @@ Variables Postgres::client_variables() const {
           {"SPRING_DATASOURCE_PASSWORD", password_}};
 }
 
-std::vector<std::string> Postgres::sequence_shift(std::int64_t number) {
+std::vector<std::string> Postgres::sequence_shift(std::int64_t number, std::int64_t width,
+                                                  std::int64_t ranges) {
   const std::string shift =
-      absl::StrCat("$$BEGIN PERFORM setval(format('%I.%I', schemaname, sequencename), ", number,
-                   ") FROM pg_sequences WHERE coalesce(last_value, start_value) < ", number,
-                   " AND max_value > ", number, "; END$$");
+      absl::StrCat("$$BEGIN PERFORM setval(id, ", number, " + nth % ", ranges, " * ", width,
+                   ") FROM (SELECT *, rank() OVER (ORDER BY id) AS nth FROM (SELECT *, format('%I.%I', "
+                   "schemaname, sequencename)::regclass AS id FROM pg_sequences) named) ranked WHERE "
+                   "coalesce(last_value, start_value) < ",
+                   number, " AND max_value > ", number + ranges * width, "; END$$");
   return {"psql", "-Xqc",
           absl::StrCat(
               "DO ", shift,

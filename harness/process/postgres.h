@@ -31,8 +31,10 @@ class Postgres {
   static std::string altered_settings(const std::string& run_folder);
   static bool is_ready(const std::string& run_folder);
 
-  // Returns a command after which every sequence, also one that is created later, goes on behind this number.
-  static std::vector<std::string> sequence_shift(std::int64_t number);
+  // Returns a command after which every sequence, also one that is created later, goes on behind `number`, in
+  // one of `ranges` ranges of this width.
+  static std::vector<std::string> sequence_shift(std::int64_t number, std::int64_t width,
+                                                 std::int64_t ranges);
 
  private:
   std::string programs_;

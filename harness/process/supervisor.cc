@@ -56,7 +56,7 @@ Supervisor::Supervisor(Surroundings& surroundings, Snapshots& snapshots, Address
 Supervisor::~Supervisor() {
   for (Service& service : services_) remove(service);
   snapshots_.checkpoints().remove(replayed_);
-  overlay_.deliver_logs();
+  overlay_.spool_logs();
   if (image_) image_->take_back(folder_.path());
 }
 

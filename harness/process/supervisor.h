@@ -160,7 +160,7 @@ class Supervisor {
   // Runs the debugger, if there is one, and has the runtimes print their stacks. Their processes may die of
   // that.
   void request_stack_dumps();
-  void deliver_logs() { overlay_.deliver_logs(); }
+  void spool_logs() { overlay_.spool_logs(); }
 
   void note_activity() { length_.note_input(now()); }
   RunLength& length() { return length_; }

@@ -17,6 +17,7 @@ namespace sim {
 namespace {
 
 using search::Sign;
+using wt::harness::process::Call;
 using wt::harness::process::RunLength;
 
 // As in Process::settle.
@@ -65,8 +66,17 @@ std::vector<json::object> last_lines_of(RunImpl& run, const std::vector<std::str
 
 }  // namespace
 
-RecoveryTester::RecoveryTester(RunImpl& run, const search::RecoveryTest& test)
-    : run_(run), test_(test), supervisor_(*supervisor_of(run)) {}
+RecoveryTester::RecoveryTester(RunImpl& run, const search::RecoveryTest& test,
+                               const std::optional<search::TestRun>& test_run)
+    : run_(run), test_(test), supervisor_(*supervisor_of(run)) {
+  constexpr std::size_t kMostNames = 8;
+  if (!test_run) return;
+  for (const Call& call : test_run->calls) {
+    if (call.request.empty() || call.is_safe() || wt::harness::process::is_ephemeral_port(call.port))
+      continue;
+    if (calls_.size() < kMostNames || calls_.contains(call.name)) calls_[call.name].push_back(&call);
+  }
+}
 
 RecoveryTester::~RecoveryTester() {
   supervisor_.network().remove(caller_);
@@ -74,6 +84,9 @@ RecoveryTester::~RecoveryTester() {
 
 std::set<Sign> RecoveryTester::learn() {
   attempt(kRecoveryQuiet_ns);
+  for (const auto& [name, calls] : calls_) {
+    if (gets_response(*calls.back())) signs_.insert({Sign::Kind::response_to_retry, "", name});
+  }
   return signs_;
 }
 
@@ -82,8 +95,43 @@ std::optional<Sign> RecoveryTester::find_missing_sign() {
   for (int attempts = 0; attempts < 2 && !has_all_signs(); ++attempts) {
     if (!attempt(RunLength::kLongestPause_ns)) return std::nullopt;
   }
-  if (has_all_signs()) return std::nullopt;
+  if (has_all_signs()) return retry_failed_calls();
   return *std::ranges::find_if(*test_.signs, [this](const Sign& one) { return !signs_.contains(one); });
+}
+
+// The repeated call may be a login, or a copy that the front drops. A call that has failed is work to be
+// done.
+std::optional<Sign> RecoveryTester::retry_failed_calls() {
+  std::vector<const Call*> failed;
+  for (const auto& [name, calls] : calls_) {
+    const int status = calls.back()->status;
+    if (test_.retriable.contains(name) && (status == 0 || status / 100 == kServerErrors))
+      failed.push_back(calls.back());
+  }
+  if (failed.empty()) return std::nullopt;
+  const Call& first = *failed.front();
+  events_.push_back({run_.elapsed_ns(), "the test's failed call " + first.text() + " is retried"});
+  detail::RunPort& port = run_.port();
+  const wt::TimeNs end_ns = port.now_ns() + 2 * RunLength::kLongestPause_ns;
+  // One call may depend on another, so any response will do.
+  while (port.now_ns() < end_ns && !port.failed()) {
+    if (std::ranges::any_of(failed, [this](const Call* call) { return gets_response(*call); }))
+      return std::nullopt;
+    if (!port.failed()) port.sleep_until(port.now_ns() + kCallPause_ns);
+  }
+  return Sign{Sign::Kind::response_to_retry, "", first.name};
+}
+
+// A server error is no response.
+bool RecoveryTester::gets_response(const Call& call) {
+  const wt::harness::process::OneProcessor processor;
+  detail::RunPort& port = run_.port();
+  if (port.failed()) return false;
+  call_front(call);
+  const wt::TimeNs end_ns = port.now_ns() + RunLength::kLongestPause_ns;
+  while (status_of_call() == 0 && port.now_ns() < end_ns && !port.failed())
+    port.sleep_until(port.now_ns() + kLook_ns);
+  return status_of_call() != 0 && status_of_call() / 100 < kServerErrors;
 }
 
 // A front may rightly answer otherwise than without faults, such as with 404 after an earlier call has
@@ -104,7 +152,11 @@ bool RecoveryTester::attempt(wt::DurationNs patience_ns) {
   if (!load_copies()) return false;
   supervisor_.note_activity();
   const wt::TimeNs began_ns = port.now_ns();
-  if (test_.call) call_front();
+  if (test_.call) {
+    if (events_.empty() || !copies_.empty())
+      events_.push_back({run_.elapsed_ns(), test_.call->name + " is called again"});
+    call_front(*test_.call);
+  }
   for (wt::TimeNs called_ns = began_ns; !port.failed();) {
     port.sleep_until(port.now_ns() + kLook_ns);
     note_signs(before);
@@ -115,7 +167,7 @@ bool RecoveryTester::attempt(wt::DurationNs patience_ns) {
     if (test_.call && test_.signs && has_response(*test_.signs) && status_of_call() / 100 == kServerErrors &&
         now_ns - called_ns >= kCallPause_ns) {
       called_ns = now_ns;
-      call_front();
+      call_front(*test_.call);
     }
   }
   return true;
@@ -146,17 +198,15 @@ bool RecoveryTester::load_copies() {
                          "ok");
 }
 
-void RecoveryTester::call_front() {
+void RecoveryTester::call_front(const Call& call) {
   wt::harness::process::Network& network = supervisor_.network();
   network.remove(caller_);
   caller_.arrivals.clear();
   network.calls() = wt::harness::process::CallTap();
-  const std::int64_t link = network.connect(caller_, test_.call->port);
-  if (events_.empty() || !copies_.empty())
-    events_.push_back({run_.elapsed_ns(), test_.call->name + " is called again"});
+  const std::int64_t link = network.connect(caller_, call.port);
   if (link == 0) return;
   network.calls().watch(link);
-  network.send_for_test(caller_, link, test_.call->request);
+  network.send_for_test(caller_, link, call.request);
 }
 
 // Returns 0 while the call is open. A refusal or a broken connection counts as a server error.

@@ -10,7 +10,8 @@ namespace sim {
 
 class RecoveryTester {
  public:
-  RecoveryTester(RunImpl& run, const search::RecoveryTest& test);
+  RecoveryTester(RunImpl& run, const search::RecoveryTest& test,
+                 const std::optional<search::TestRun>& test_run);
   RecoveryTester(const RecoveryTester&) = delete;
   RecoveryTester& operator=(const RecoveryTester&) = delete;
   ~RecoveryTester();
@@ -28,7 +29,9 @@ class RecoveryTester {
 
   bool attempt(wt::DurationNs patience_ns);
   bool load_copies();
-  void call_front();
+  void call_front(const wt::harness::process::Call& call);
+  bool gets_response(const wt::harness::process::Call& call);
+  std::optional<search::Sign> retry_failed_calls();
   int status_of_call() const;
   Counts counts() const;
   void add_commits(const wt::harness::process::Instance& instance, Counts& counts) const;
@@ -41,6 +44,8 @@ class RecoveryTester {
   wt::harness::process::Endpoint caller_{.service_name = "the test"};
   std::map<std::pair<std::string, int>, std::int64_t> copies_;  // their offsets
   std::set<search::Sign> signs_;
+  // The calls of this run that change something and can be made again, by name.
+  std::map<std::string, std::vector<const wt::harness::process::Call*>> calls_;
   std::vector<search::ClusterEvent> events_;
 };
 

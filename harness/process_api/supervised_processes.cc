@@ -169,7 +169,7 @@ std::string SupervisedProcesses::dump_stacks() {
 
 // The run's result is complete by now. A process that fails from here on only leaves its work undone.
 void SupervisedProcesses::test_recovery(const search::RecoveryTest& test, search::Played& played) {
-  RecoveryTester tester(run_, test);
+  RecoveryTester tester(run_, test, played.test);
   const wt::TimeNs began_ns = run_.elapsed_ns();
   std::optional<search::Sign> missing;
   try {

@@ -88,7 +88,7 @@ std::string hold_input(Player& player, const Settings& settings, VirtualBaseline
                      std::move(work)};
     return "";
   }
-  return "only the first record or batch has an effect";
+  return "explore sees no write for any record after the first one or its batch";
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // How a run proves that its services still work where held_input.h cannot. After everything that is compared,
 // each partition of the input gets a copy of its last record, and a front gets one of the test's calls again.
 // The services must then show every sign of work that they show for these in all runs without faults.
+// A front must also take the retry of the calls that have failed to the end.
 #pragma once
 
 #include <compare>
@@ -16,7 +17,7 @@ namespace wt::harness::search {
 
 struct Sign {
   // In the order of the work, so that the first missing sign is the nearest to the cause.
-  enum class Kind : std::uint8_t { response, delivery, peer_write, topic_write, commit };
+  enum class Kind : std::uint8_t { response, delivery, peer_write, topic_write, commit, response_to_retry };
 
   Kind kind = Kind::response;
   std::string service{};
@@ -26,7 +27,8 @@ struct Sign {
 
   // "billing does not commit orders-0"
   std::string absence() const {
-    if (kind == Kind::response) return subject + " gets a server error or no response";
+    if (kind == Kind::response || kind == Kind::response_to_retry)
+      return subject + " gets a server error or no response";
     if (kind == Kind::delivery) return service + " receives no record";
     if (kind == Kind::peer_write) return service + " writes nothing to its peers";
     return kind == Kind::topic_write ? "nothing is written to " + subject
@@ -39,6 +41,7 @@ struct RecoveryTest {
   std::set<std::string> outputs{};
   std::optional<process::Call> call{};
   std::optional<std::set<Sign>> signs{};  // The runs without faults have yet to show them.
+  std::set<std::string> retriable{};      // Without faults, a call of these names can be made twice.
 
   bool has_work() const { return !inputs.empty() || call; }
 };

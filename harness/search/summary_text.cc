@@ -51,6 +51,9 @@ std::string wrapped_text(const std::string& line, std::size_t most_lines) {
 
 // A process's failure may quote its last output, of which the timeline shows the part that matters.
 std::string headline(const std::string& label, const Verdict& verdict) {
+  // The last words of a process that has crashed have lines of their own.
+  if (verdict.kind == VerdictKind::test_fails && verdict.sentence.find('\n') != std::string::npos)
+    return labelled_lines(label, verdict.sentence);
   std::string line = labelled(label, verdict.sentence);
   if (line.size() <= kReportColumns + 1) return line;
   return absl::StrJoin(wrapped_lines(line.substr(0, line.size() - 1), kReportColumns - 4, 4), "\n    ") +

@@ -1,5 +1,8 @@
 #include "harness/search/survey.h"
 
+#include <algorithm>
+#include <set>
+
 #include "harness/oracle/oracle.h"
 #include "harness/search/input_topics.h"
 #include "harness/search/paths.h"
@@ -7,6 +10,18 @@
 #include "harness/search/virtual_runner.h"
 
 namespace wt::harness::search {
+namespace {
+
+// After the last commit, a successor finds no work. It can still go wrong on its way to its first read.
+void count_starts_as_work(History& history) {
+  std::set<int> readers;
+  for (const ClientRequest& request : history.requests) {
+    if (request.reads() && readers.insert(request.pid).second)
+      history.work_end_ns = std::max(history.work_end_ns, request.time_ns);
+  }
+}
+
+}  // namespace
 
 Script survey_script(Trial trial, const Settings& settings, const VirtualBaseline& baseline,
                      std::size_t run) {
@@ -25,6 +40,7 @@ std::optional<Survey> play_survey(Player& player, const Script& script, const Se
   Played played = player.play(script);
   if (!played.history || !played.failure.empty()) return std::nullopt;
   oracle::generalize_topics(baseline, *played.history);
+  if (script.trial.has(faults::kKills)) count_starts_as_work(*played.history);
   Catalogue catalogue = requests_of_run(*played.history, baseline, settings);
   const oracle::TestResult test{.failed = played.test && played.test->failed()};
   Survey survey{{*std::move(played.history), test, played.check, oracle::Ending::settled},

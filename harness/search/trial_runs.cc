@@ -3,6 +3,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/search/finding_files.h"
 #include "harness/search/survey.h"
@@ -24,8 +25,12 @@ bool may_be_waiting(const Played& played, const Outcome& outcome) {
          symptom != Symptom::ended_for_good;
 }
 
-bool writes_for_copies(const RecoveryTest& test) {
-  return test.signs && std::ranges::any_of(*test.signs, [](const Sign& one) {
+// A designed failure result is a write too, and so shows no recovery.
+bool writes_for_copies(const VirtualBaseline& baseline) {
+  const RecoveryTest& test = baseline.recovery;
+  const auto has_failures = [](const oracle::Promise& one) { return !one.failures.empty(); };
+  return std::ranges::none_of(baseline.promises.all, has_failures) && test.signs &&
+         std::ranges::any_of(*test.signs, [](const Sign& one) {
            return one.kind == Sign::Kind::topic_write || one.kind == Sign::Kind::peer_write;
          });
 }
@@ -150,19 +155,28 @@ VirtualRunner::JudgedRun VirtualRunner::weigh(JudgedRun held, JudgedRun whole) {
     return whole;
   }
   // A circuit breaker may turn the first input away, and close only when more arrives.
-  if (held.outcome.verdict.symptom == Symptom::diverts_for_good && writes_for_copies(baseline_->recovery))
+  if (held.outcome.verdict.symptom == Symptom::diverts_for_good && writes_for_copies(*baseline_))
     return whole;
   confirm_stall(held);
   if (!may_show_harm(held.outcome)) {
+    if (verdict.symptom == Symptom::recovery_unseen && held.outcome.verdict.kind == VerdictKind::diverted)
+      return held;
     const bool agree = oracle::have_same_cause(held.outcome.verdict, verdict) && !whole.script.is_patient &&
                        settings_.course.empty();
     const bool says_more =
         held.outcome.has_handover_copies || held.outcome.verdict.kind == VerdictKind::allowed;
     return agree || (says_more && !may_show_harm(whole.outcome)) ? held : whole;
   }
-  if (oracle::weight_of(held.outcome.verdict.kind) < oracle::weight_of(verdict.kind) ||
-      !pause_is_harmless(held))
+  if (oracle::weight_of(held.outcome.verdict.kind) < oracle::weight_of(verdict.kind)) return whole;
+  if (!pause_is_harmless(held)) {
+    if (!std::exchange(whole.script.tests_recovery, true)) whole = play_to_end(whole.script);
+    confirm_stall(whole);
+    if (whole.outcome.verdict.kind == VerdictKind::passed)
+      whole.outcome.verdict.sentence =
+          "So long a pause in the input changes the result even without a fault, so no records were held "
+          "back to test the recovery.";
     return whole;
+  }
   held.outcome.signature.recovers = recovers();
   if (held.outcome.verdict.symptom == Symptom::work_left)
     held.outcome.verdict.symptom = Symptom::not_recovered;

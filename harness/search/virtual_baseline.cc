@@ -134,10 +134,21 @@ RecoveryTest recovery_test_of(const Baseline& first, const Played& idle_run) {
     if (std::ranges::count(test.inputs, topic) == 0) test.outputs.insert(topic);
   }
   for (const process::Call& call : idle_run.test ? idle_run.test->calls : std::vector<process::Call>()) {
-    if (!call.request.empty() && !process::is_ephemeral_port(call.port) && (!test.call || !call.is_safe()))
+    if (!call.request.empty() && !process::is_ephemeral_port(call.port) &&
+        (!test.call || (test.call->is_safe() && !call.is_safe())))
       test.call = call;
   }
   return test;
+}
+
+void learn_signs(const std::set<Sign>& signs, RecoveryTest& test) {
+  std::set<Sign>& of_work = test.signs.emplace();
+  for (const Sign& sign : signs) {
+    if (sign.kind == Sign::Kind::response_to_retry)
+      test.retriable.insert(sign.subject);
+    else
+      of_work.insert(sign);
+  }
 }
 
 // A second order of the partitions needs two of them.
@@ -210,7 +221,7 @@ class BaselineMaker {
     for (std::size_t index = 0; index < schedules.size(); ++index)
       add_schedule(others.take(kVirtualVariants + index), baseline, runs);
     baseline.test = first.test;
-    baseline.recovery.signs = std::move(signs);
+    learn_signs(signs.value_or(std::set<Sign>()), baseline.recovery);
     if (settings_.is_interrupted()) return SearchError{SearchError::Reason::interrupted, "Interrupted."};
     baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
                                    oracle::TimeKind::simulated));

@@ -137,6 +137,10 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
   const VerdictKind kind = judgement.verdict.kind;
   Outcome outcome = is_compared ? outcome_of(judgement, *baseline, run, script.trial, facts, settings_)
                                 : Outcome{.verdict = judgement.verdict};
+  if (is_compared && player_.has_postgres() && oracle::SerialIds::may_explain(judgement) && !serial_ids_)
+    outcome.differences.emplace_back(
+        "No run could tell which numbers come from the database's sequences, so their gaps count as "
+        "differences.");
   // The end of the search's time also cuts the runs that could have explained a difference.
   if (played.remarks.cut != process::Cut::none || kind == VerdictKind::unexplained) {
     if (settings_.is_interrupted() || settings_.is_grace_over()) outcome.test = TestEnd::given_up;

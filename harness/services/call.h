@@ -19,7 +19,8 @@ struct Call {
   std::string response{};  // Only a failure's is kept.
   End end = End::none;     // The service's side has ended the link before the next call.
   std::string data{};      // See RunEvent.
-  // With these, a call can be made again. Only the first safe call and the first other one have them.
+  // With these, a call can be made again. Of the safe calls only the first has them, and of the others those
+  // within a limit on their size.
   std::string request{};
   std::int64_t port = 0;
 

@@ -34,6 +34,7 @@ struct Sandbox {
   bool operator==(const Sandbox&) const = default;
 
   std::string logs() const { return search_folder.empty() ? "" : search_folder + "/logs"; }
+  std::string spool() const { return search_folder + "/spool"; }  // What the logs have yet to get.
   // These three are files of SharedLines.
   std::string read_logs() const { return search_folder + "/read"; }
   std::string dropped_paths() const { return search_folder + "/dropped"; }

@@ -182,10 +182,17 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
   if (settings.lists_only) {
     for (const search::Trial& trial : plan->listed())
       print_text(arguments, "fault     " + printable(trial.name()) + "\n");
-    print_text(arguments, search::remarks_text(summary) + search::doubts_text(summary));
+    summary.classes = {search::describe_untried_paths(state.catalogue)};
+    if (!summary.virtual_time || settings.every_occurrence || summary.classes.front().empty())
+      summary.classes.clear();
+    if (player != nullptr) player->deliver_logs();
+    print_text(arguments, add_warnings(player, summary));
+    print_text(arguments,
+               search::classes_text(summary) + search::remarks_text(summary) + search::doubts_text(summary));
     return 0;
   }
   const bool finished = search::run_search(*plan, runner, settings, state);
+  if (player != nullptr) player->deliver_logs();
   print_text(arguments, add_warnings(player, summary));
   keep_input(settings, input, summary);
   const int exit_code = print_results(arguments, summary);
@@ -268,7 +275,10 @@ std::optional<int> search_in_virtual_time(const ExploreArguments& arguments, con
   launch::ServicePlayer player(std::move(setup), scratch.path(), settings);
   auto measured = search::measure_baseline(player, settings);
   if (const auto* const error = std::get_if<SearchError>(&measured)) {
+    if (arguments.check.empty()) player.deliver_logs();
     for (const std::string& warning : player.new_warnings()) stop_exploring(0, "warning: " + warning);
+    if (!arguments.check.empty() && player.has_logs())
+      stop_exploring(0, "warning: The logs get no more lines, because the check may be meant to read them.");
     if (past == CommandPast::failed_alone && player.test_needs_machine() && !settings.is_interrupted())
       return std::nullopt;
     if (past == CommandPast::gave_no_work && error->reason != SearchError::Reason::interrupted)

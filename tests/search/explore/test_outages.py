@@ -157,6 +157,13 @@ class Recovery(Search):
         [run] = self.runs("front-without-retry", faults[:1], *words, loads=False, code=6)
         self.assertIn("POST /orders gets a server error", run["message"])
 
+    def test_a_login_is_no_proof_that_a_front_has_recovered(self):
+        words = ["--peer", command("stock"), "--test", command("member")]
+        faults = [fault for fault in self.listed("front", *words, loads=False) if ": peer crash " in fault][:1]
+        self.assert_survives("front", faults, *words, loads=False)
+        [run] = self.runs("front-without-retry", faults, *words, loads=False, code=6)
+        self.assertIn("POST /orders gets a server error", run["message"])
+
 
 class Input(Search):
     def test_a_batch_job_gets_no_flowing_input_and_no_proof(self):

@@ -174,6 +174,13 @@ class Postgres(Shop):
         self.assertIn("numbers from the database's sequences", self.shop("serial", *words, code=0))
         self.assertIn("LOST", self.shop("hopeful", *words, code=5))
 
+    def test_rows_that_share_a_serial_number_must_go_on_sharing_it(self):
+        words = ["--only=systems.shop: lost connection before COMMIT to port 5432 #1",
+                 "--prepare", "psql -Xc 'ALTER TABLE orders ADD id serial, ADD other serial'", "--check"]
+        self.shop("outbox", *words, "psql -XAtc 'SELECT id, id, other, item FROM orders'", code=0)
+        guessed_id = "id / 100 * 100 + rank() OVER (ORDER BY id)"
+        self.shop("outbox", *words, f"psql -XAtc 'SELECT id, {guessed_id}, item FROM orders'", code=5)
+
     def test_a_test_that_a_fault_has_reached_or_outlasted_is_no_finding(self):
         look = "psql -XAt -c 'SELECT pg_sleep(9)' -c 'SELECT 1 / (1 - count(*)) FROM outbox' -v ON_ERROR_STOP=1"
         feed = python("-c", "import rdkafka; one = rdkafka.Producer('input'); one.send(b'k', b'di')")

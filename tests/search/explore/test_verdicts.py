@@ -37,6 +37,17 @@ class HeldInput(Taxer):
         self.assertRegex((self.folder / "found/stuck.log").read_text(), r'(?s)held back arrive.*taxer.py", line')
         subprocess.run([PROGRAM, "replay", "found/stuck.wtj"], cwd=self.folder, check=True, capture_output=True)
 
+    def test_a_result_that_depends_on_the_pause_is_no_finding_and_says_so(self):
+        report = self.explore("dates", "--only", "taxer.py: 503 response to GET /rate #2")
+        self.assertIn("no records were held back", report)
+
+    def test_the_held_input_shows_that_a_circuit_breaker_closes(self):
+        self.assertEqual(self.verdicts("short-breaker", ["taxer.py: 503 response to GET /rate #1"]), ["diverted"])
+
+    def test_the_recovery_after_the_last_commit_gets_its_faults(self):
+        faults = [fault for fault in self.listed("dates") if fault.startswith(f"kill after {COMMIT} #1 + ")]
+        self.assertTrue([fault for fault in faults if "retriable error to OffsetFetch" in fault], faults)
+
     def test_a_known_loss_does_not_cover_a_service_that_never_recovers(self):
         self.keep("drops", OUTAGE)
         self.explore("drops", "--only", OUTAGE, "--known", "known.json")
@@ -93,6 +104,11 @@ class Evidence(Taxer):
         self.assertEqual(self.verdicts("saga", [OUTAGE], "--promise", promise), ["diverted"])
         self.explore("saga", "--only", OUTAGE, "--promise", promise.replace("=failed", "=late"), code=5)
 
+    def test_a_designed_failure_must_be_that_of_its_record_and_must_end(self):
+        words = ([OUTAGE], "--promise", 'topic: "invoices" failure: "value.status=failed"')
+        self.assertEqual(self.verdicts("saga-of-first", *words, code=5), ["lost"])
+        self.assertEqual(self.verdicts("saga-breaker", *words, code=6), ["stuck"])
+
     def test_harm_without_faults_is_named(self):
         for habit, words in ("doubles", "promised exactly once"), ("shuffles", "in varying order"):
             options = ("--list", "--without", "outages", "--exactly-once", "invoices")
@@ -118,6 +134,9 @@ class Writes(Taxer):
         ledger = self.folder / "ledger"
         self.assertIn("crash before write to ledger", self.book(ledger, "--check", 'cat "$LEDGER"'))
         self.book(ledger, "--allow", "blind-check", "--isolated")
+        with mock.patch.dict(os.environ, LEDGER=str(ledger)):
+            self.explore("books", "--list", "--check", 'no-such-command "$LEDGER"', code=4)
+            self.explore("audits", "--only", f"kill before {COMMIT} #2")
         self.assertFalse(ledger.exists())
         self.assertIn("the real file gets the lines", self.book(ledger, "--allow", "blind-check"))
         self.assertIn("order 3", ledger.read_text())

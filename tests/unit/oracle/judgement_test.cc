@@ -224,6 +224,27 @@ TEST_CASE("an aborted read and a foreign commit count only against the service")
   CHECK(run.if_passing() == "aborted-read");
 }
 
+TEST_CASE("a failed first SUBSCRIBE explains only its own service's work, and only while it lasts") {
+  Faulty run;
+  run.history.requests.back().hit = false;
+  run.faults.gives_retriable_error = true;
+  ClientRequest& subscribe = run.request(kService, "SUBSCRIBE", "orders");
+  subscribe.hit = true;
+  subscribe.handled = false;
+  run.history.software[subscribe.connection] = "Pulsar-CPP-v3.7.0";
+  run.wait();
+  const KnownStall start = known_failed_start(run.history, run.faults, true);
+  REQUIRE(start.pid == kService);
+  Progress progress;
+  progress.unread = {"orders"};
+  CHECK(explains_undone_work(start, run.baseline, run.history, progress));
+  progress.unread.insert("refunds");
+  CHECK_FALSE(explains_undone_work(start, run.baseline, run.history, progress));
+  run.request(kService, "ACK", "orders");
+  CHECK(known_failed_start(run.history, run.faults, true).defect.empty());
+  CHECK_FALSE(known_failed_start(run.history, run.faults, false).defect.empty());
+}
+
 TEST_CASE("a stall of librdkafka is recognised for each consumer, and only with its evidence") {
   Faulty run;
   run.history.requests.back().hit = false;

@@ -128,6 +128,10 @@ def serve_front():
     class Front(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
             item = self.rfile.read(int(self.headers["Content-Length"]))
+            if self.path == "/login":
+                self.send_response(200)
+                self.end_headers()
+                return
             try:
                 if HABIT == "front":
                     stock[0] = socket.create_connection(("127.0.0.1", 7000))
@@ -153,7 +157,9 @@ def serve_stock():
 
 if HABIT == "stock":
     serve_stock()
-elif HABIT == "buyer":
+elif HABIT in ("buyer", "member"):
+    if HABIT == "member":
+        urllib.request.urlopen("http://127.0.0.1:8000/login", b"member").read()
     for name in (b"tea", b"jam"):
         urllib.request.urlopen("http://127.0.0.1:8000/orders", name).read()
 elif HABIT.startswith("front"):

@@ -2,6 +2,7 @@
 import contextlib
 import http.server
 import json
+import math
 import os
 import signal
 import sys
@@ -15,7 +16,7 @@ import confluent_kafka as kafka
 HABIT = sys.argv[1]
 BASE = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": "billing", "log_level": 0}
 PAUSES = {"backs-off": [1, 2, 4, 8, 16, 32, 64, 128, 0], "sleeps": [240, 240],
-          "abandons": [5] * 6}.get(HABIT, [1, 1, 1])
+          "short-breaker": [0], "dates": [240, 240], "abandons": [5] * 6}.get(HABIT, [1, 1, 1])
 
 
 class Rates(http.server.BaseHTTPRequestHandler):
@@ -29,17 +30,20 @@ class Taxer:
     def __init__(self):
         self.producer = kafka.Producer({**BASE, "enable.idempotence": True})
         self.seen = set()
-        self.is_broken = False
+        self.began = time.monotonic()
+        self.broken_until = 0
+        self.first = None
         self.is_stopping = False
 
     def look_up(self):
-        for pause in [] if self.is_broken else PAUSES:
+        for pause in [] if time.monotonic() < self.broken_until else PAUSES:
             with contextlib.suppress(OSError):
                 return urllib.request.urlopen("http://127.0.0.1:7000/rate", timeout=20)
             if HABIT == "abandons" and self.is_stopping:
                 return None
             time.sleep(pause)
-        self.is_broken = HABIT in ("breaker", "drops-all")
+        if HABIT.endswith(("breaker", "drops-all")):
+            self.broken_until = time.monotonic() + (1 if HABIT == "short-breaker" else math.inf)
         return None
 
     def write(self, topic, order, status):
@@ -50,9 +54,16 @@ class Taxer:
         if order.value() in self.seen or order.value() == b"noise":
             return
         self.seen.add(order.value())
+        self.first = self.first or order
+        if HABIT == "audits":
+            is_successor = b"order 0" not in self.seen
+            with open(os.environ["LEDGER"], "rb" if is_successor else "ab"):
+                pass
         if not self.look_up():
-            if HABIT in ("breaker", "parks", "saga"):
-                self.write("invoices" if HABIT == "saga" else "orders.dlq", order, "failed")
+            if HABIT.startswith("saga"):
+                self.write("invoices", self.first if HABIT == "saga-of-first" else order, "failed")
+            elif HABIT.endswith(("breaker", "parks")):
+                self.write("orders.dlq", order, "failed")
             elif HABIT == "abandons" and not self.is_stopping:
                 sys.exit(1)
         elif HABIT == "books":
@@ -64,6 +75,15 @@ class Taxer:
             for _ in range(2 if HABIT == "doubles" else 1):
                 self.write("invoices", order, "taxed")
 
+    def date_batch(self, orders):
+        batch = orders.consume(10, 1)
+        status = "late" if time.monotonic() - self.began > 50 else "taxed"
+        for order in batch:
+            self.look_up()
+            self.write("invoices", order, status)
+        if batch:
+            orders.commit(asynchronous=False)
+
     def stop(self, *_):
         self.is_stopping = True
 
@@ -74,6 +94,8 @@ class Taxer:
         orders = kafka.Consumer({**BASE, "group.id": group, "auto.offset.reset": "earliest",
                                  "enable.auto.commit": False})
         orders.subscribe(["orders"], on_assign=rewind)
+        while HABIT == "dates":
+            self.date_batch(orders)
         while not self.is_stopping:
             if (order := orders.poll(1)) is not None and not order.error():
                 self.handle(order)
