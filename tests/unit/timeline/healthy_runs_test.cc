@@ -47,9 +47,11 @@ scenario::Scenario without_faults(scenario::Scenario plan) {
   std::erase_if(plan.steps, [&kept](const scenario::Step& step) { return !kept.contains(step.word()); });
   for (scenario::Step& step : plan.steps) pacify(step.call, text_at(step.call, "name"));
   plan.cluster.erase("start_stopped");
-  // The judge does not let a group that transforms catch up, so its members work once more at the end.
+  // The judge does not let a group that transforms settle or catch up. So each member gets the time for a
+  // heartbeat, and works once more at the end.
   for (const scenario::Step& step : std::vector(plan.steps)) {
     if (!step.call.contains("kafka_producer") || !step.call.contains("kafka_consumer")) continue;
+    plan.steps.emplace_back().call = cluster::parse_answer(R"({"do":"advance","ms":5000})");
     scenario::Step& work = plan.steps.emplace_back();
     work.call =
         cluster::parse_answer(R"({"do":"run_program","rounds":3,"operations":[{"do":"begin_transaction"},)"
