@@ -63,7 +63,7 @@ class Trace {
   std::vector<TraceRecord> last() const;
   void observe(TraceObserver* observer) { observers_.push_back(observer); }
   void unobserve(TraceObserver* observer);
-  // Off for measuring only: the hash then stays as it is.
+  // While it is off, records reach the observers and leave the hash as it is.
   void set_hashing(bool on) noexcept { hashing_ = on; }
 
  private:
