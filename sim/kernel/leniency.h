@@ -7,8 +7,13 @@
 
 namespace wt {
 
+inline void warn_leniently(Warnings& warnings, TimeNs now_ns, const std::string& name,
+                           const std::string& sentence) {
+  warnings.add(name, sentence, now_ns, /*refused=*/true);
+}
+
 inline void warn_leniently(Kernel& kernel, const std::string& name, const std::string& sentence) {
-  kernel.warnings().add(name, sentence, kernel.now(), /*refused=*/true);
+  warn_leniently(kernel.warnings(), kernel.now(), name, sentence);
 }
 
 // Says that a client has been spared what a real broker would have lost, refused or repeated.

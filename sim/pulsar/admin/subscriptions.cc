@@ -172,6 +172,9 @@ Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, st
   const std::int64_t kept =
       co_await first_appended(admin.process(), topic->shared_partition(),
                               static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
+  if (topic->is_open())
+    warn_of_unexpired(admin.process().kernel(), *topic->shared_partition(),
+                      std::max(kept, subscription->cursor().acks().mark()), before_ms);
   constexpr std::int64_t kLongBacklog = 1000;
   co_return subscription->expire(kept) ||
       subscription->backlog() >= (subscription->consumers().empty() ? 1 : kLongBacklog);

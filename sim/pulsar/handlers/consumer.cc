@@ -123,7 +123,13 @@ Task<std::int64_t> Connection::start_of(TopicPtr topic, std::shared_ptr<const Co
       start = co_await topic->compaction()->position_at((now_s - back_s) * 1000, start);
   } else if (!command->durable && command->start_message_id) {
     // Readers get the message that they name, too: only they know whether they want it.
-    start = topic->ordinal_of(*command->start_message_id);
+    const std::int64_t initial = std::exchange(start, topic->ordinal_of(*command->start_message_id));
+    if (initial < start && command->initial_position == InitialPosition::earliest &&
+        std::cmp_equal(command->start_message_id->ledger_id, INT64_MAX))
+      warn_of_difference(process_.kernel(), "reader_position",
+                         "A reader of " + topic->name() +
+                             " starts at the id latest, although its initial position is Earliest. Pulsar "
+                             "would deliver all earlier messages.");
     if (command->read_compacted) start = topic->compaction()->position_of(&*command->start_message_id, start);
   }
   co_return start;

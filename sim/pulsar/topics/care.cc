@@ -170,6 +170,8 @@ Task<void> Topic::care([[maybe_unused]] std::shared_ptr<Topic> self, const DueCh
     for (const auto& [name, subscription] : subscriptions_) {
       if (!is_of_system(limits_, name)) subscription->expire(first_young);
     }
+    warn_of_unexpired(process_.kernel(), *partition_, std::max(first_young, first_unacked()),
+                      static_cast<std::int64_t>(limit_ms));
   }
   if (due.quotas && limits_.checks_quotas) co_await keep_quotas();
   if (due.idle_subscriptions && open_epoch_ == epoch && limits_.idle_subscription_min > 0)

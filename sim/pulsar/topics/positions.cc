@@ -1,6 +1,7 @@
 #include "sim/pulsar/topics/positions.h"
 
 #include "sim/formats/records/pulsar_entry.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/subscriptions/views.h"
 
 namespace wt::pulsar {
@@ -91,6 +92,27 @@ Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Par
 Task<std::int64_t> first_appended(Process& process, std::shared_ptr<broker::Partition> partition,
                                   std::uint64_t append_time_ms) {
   return first_at(process, std::move(partition), append_time_ms, &append_time_of);
+}
+
+// Every client lags behind a clock that has advanced, so only the time before the cluster's start counts as
+// lag.
+void warn_of_unexpired(Kernel& kernel, const broker::Partition& partition, std::int64_t ordinal,
+                       std::int64_t before_ms) {
+  broker::LogRead read;
+  if (ordinal >= partition.ordinals().end ||
+      !partition.read_cached(ordinal, {partition.high_watermark(), 1, true, true}, read) ||
+      read.entries.empty())
+    return;
+  const formats::Entry& entry = read.entries.front();
+  const std::int64_t since_ms = std::min(to_ms(kernel.epoch()), entry.header.append_time_ms);
+  const std::uint64_t published_ms = publish_time_of(entry);
+  if (entry.header.control || std::cmp_greater_equal(published_ms, since_ms)) return;
+  const std::int64_t lag_ms = since_ms - static_cast<std::int64_t>(published_ms);
+  if (entry.header.append_time_ms - lag_ms >= before_ms) return;
+  warn_of_difference(kernel, "publish_time",
+                     "A message of " + partition.identity().name() +
+                         " has not expired, because its age counts from its append. Pulsar would expire it "
+                         "by its earlier publish time.");
 }
 
 Task<std::optional<EntryTimes>> times_at(Process& process, std::shared_ptr<broker::Partition> partition,

@@ -20,6 +20,10 @@ Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Par
 // advance.
 Task<std::int64_t> first_appended(Process& process, std::shared_ptr<broker::Partition> partition,
                                   std::uint64_t append_time_ms);
+// Warns if a real broker would have expired the entry at the ordinal, because it was published before the
+// time.
+void warn_of_unexpired(Kernel& kernel, const broker::Partition& partition, std::int64_t ordinal,
+                       std::int64_t before_ms);
 // The times of the entry that covers the ordinal; nothing when there is none.
 struct EntryTimes {
   std::int64_t publish_ms = 0;

@@ -23,13 +23,16 @@ std::string warned_differences(Row& row) {
 TEST_CASE("exactly the Pulsar cases in which a client profits raise a warning", "[conformance]") {
   const std::map<std::string, std::string> expected = {
       {"batch-index-acks-after-unload", "batch_acks"},
+      {"chunk-without-its-first", "lone_chunk"},
       {"compacted-chunks", "compacted_chunks"},
       {"compacted-seek-by-time", "compacted_seek"},
+      {"expire-by-publish-time", "publish_time"},
       {"external-consumer-beside-another", "external_consumer"},
       {"fenced-after-unload", "fenced_after_unload"},
       {"non-persistent-deleted-with-client", "non_persistent_deletion"},
       {"non-persistent-without-auto-creation", "non_persistent_creation"},
       {"peek-creates-subscription", "peek"},
+      {"reader-latest-and-earliest", "reader_position"},
       {"txn-abort-without-id-in-metadata", "aborted_message"},
       {"waiting-producer-closes", "waiting_producer"},
   };
@@ -42,10 +45,12 @@ TEST_CASE("exactly the Pulsar cases in which a client profits raise a warning", 
   }
 }
 
-TEST_CASE("a marker that waits for a leader raises a warning", "[conformance]") {
+TEST_CASE("the Kafka cases in which a client profits raise a warning", "[conformance]") {
+  const auto expected = GENERATE(values<std::pair<std::string, std::string>>(
+      {{"txn-partition-without-leader", "leaderless_marker"}, {"oauth-times", "token_time"}}));
   std::vector<Row> rows = load_rows(WT_SOURCE_DIR "/tests/conformance/kafka/rows").value();
-  std::erase_if(rows, [](const Row& row) { return row.name != "txn-partition-without-leader"; });
-  CHECK(warned_differences(rows.at(0)) == "leaderless_marker");
+  std::erase_if(rows, [&expected](const Row& row) { return row.name != expected.first; });
+  CHECK(warned_differences(rows.at(0)) == expected.second);
 }
 
 }  // namespace wt::conformance::difference_warnings_test
