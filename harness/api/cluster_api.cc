@@ -8,6 +8,7 @@
 #include "harness/journal/json_access.h"
 #include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/cluster/topic_names.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -210,7 +211,10 @@ Partition Cluster::partition(const std::string& topic, int number) const {
   const auto impl = impl_;
   impl->check_callable(false);
   wt::harness::Session& session = impl->session();
-  const auto look = [&] { return session.simulated().cluster().partition(topic, number); };
+  const auto look = [&] {
+    const wt::cluster::Cluster& cluster = session.simulated().cluster();
+    return cluster.partition(wt::cluster::resolve_topic(cluster, topic), number);
+  };
   const auto view = session.driver().call(look);
   if (!view.ok()) detail::ClusterImpl::raise(view.status());
   if (*view) return detail::to_partition(**view);

@@ -1,6 +1,7 @@
 // What the predicate of a wait sees.
 #include "absl/strings/str_cat.h"
 #include "harness/api/cluster_impl.h"
+#include "sim/cluster/topic_names.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -10,11 +11,11 @@ TimePoint View::now() const {
 }
 
 bool View::has_topic(std::string_view topic) const {
-  return impl_.cluster().partition(topic, 0).has_value();
+  return impl_.cluster().partition(wt::cluster::resolve_topic(impl_.cluster(), topic), 0).has_value();
 }
 
 Partition View::partition(std::string_view topic, int number) const {
-  const auto view = impl_.cluster().partition(topic, number);
+  const auto view = impl_.cluster().partition(wt::cluster::resolve_topic(impl_.cluster(), topic), number);
   if (view) return detail::to_partition(*view);
   Partition none;
   none.topic = std::string(topic);

@@ -10,6 +10,7 @@
 #include "harness/judge/damage_watch.h"
 #include "harness/simulation/campaign_notes.h"
 #include "harness/timeline/text.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/controller/names.h"
 
 namespace wavetank {
@@ -64,6 +65,7 @@ void RunJudge::see(std::string_view request) {
   current_.reset();
   wt::StatusOr<wt::cluster::json::object> call = wt::cluster::parse_object(request);
   if (!call.ok() || !call->contains("do")) return;
+  *call = wt::cluster::with_resolved_topics(cluster_, *call);
   if (call->at("do") == "write_records" && !has_plain_records(*call)) return note_strangers();
   note_permission(*call);
   witness_.look(cluster_);

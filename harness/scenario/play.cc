@@ -22,6 +22,7 @@
 #include "harness/timeline/timeline.h"
 #include "sim/cluster/recovery.h"
 #include "sim/cluster/replication.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/cluster/transactions.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/transactions/settings.h"
@@ -215,7 +216,7 @@ class Player {
     static const std::set<std::string> kOnLogs = {"write_records", "read_records", "load"};
     if (cluster_.options().link_latency.is_zero() || !kOnLogs.contains(step.word())) return;
     if (step.may_fail || (step.expect && step.expect->contains("error"))) return;
-    const auto are_open = [this, topic = text_at(step.call, "topic")] {
+    const auto are_open = [this, topic = cluster::resolve_topic(cluster_, text_at(step.call, "topic"))] {
       if (topic.empty()) return cluster_.settled();
       for (std::int32_t number = 0;; ++number) {
         const auto partition = cluster_.partition(topic, number);
@@ -331,8 +332,9 @@ class Player {
       if (!rule.ok()) return miss(step, std::string(message_of(rule.status())), "invalid_argument");
       call = std::move(*rule);
     }
-    witness_.see(step.call, cluster_);
-    damage_.see(step.call);
+    const object resolved = cluster::with_resolved_topics(cluster_, step.call);
+    witness_.see(resolved, cluster_);
+    damage_.see(resolved);
     Background work{step.name, &step, line_, ++history_.last};
     object answer = cluster::parse_answer(stage_.execute(call));
     if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget_troubles();
@@ -369,7 +371,7 @@ class Player {
     work.answer = std::move(answer);
   }
   void note_result(const Step& step, clients::History::Moment begun, const object* answer) {
-    witness_.see_result(step.call, begun, answer, cluster_);
+    witness_.see_result(cluster::with_resolved_topics(cluster_, step.call), begun, answer, cluster_);
   }
   // Takes the answer when it is there by now.
   void look_for_answer(Background& work) {

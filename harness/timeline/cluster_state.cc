@@ -6,6 +6,7 @@
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/descriptions.h"
 #include "sim/cluster/replication.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness {
@@ -121,7 +122,7 @@ std::string queried_state_text(cluster::Cluster& cluster, const cluster::json::o
     const auto group = cluster.group(fields.text("group"));
     return group ? line_of(cluster, *group) : "";
   }
-  const std::string topic = controller::kafka_topic_name(fields.text("topic", ""));
+  const std::string topic = cluster::resolve_topic(cluster, fields.text("topic", ""));
   if (what == "partition") {
     const auto view = cluster.partition(topic, static_cast<std::int32_t>(fields.number("partition", 0)));
     return view ? line_of(*view) : "";

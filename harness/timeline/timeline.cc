@@ -16,6 +16,7 @@
 #include "harness/timeline/schema_events.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/replication.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness {
@@ -213,8 +214,9 @@ void Timeline::note_failed_wait(const cluster::json::object& query) {
   if (history.awaited_groups.size() + history.awaited_subscriptions.size() >= kMostAwaited) return;
   if (query.contains("group")) history.awaited_groups.insert(fields.text("group"));
   if (query.contains("subscription"))
-    history.awaited_subscriptions.emplace(controller::kafka_topic_name(fields.text("topic", "")),
-                                          fields.text("subscription"));
+    history.awaited_subscriptions.emplace(
+        controller::kafka_topic_name(cluster::resolve_topic(cluster_, fields.text("topic", ""))),
+        fields.text("subscription"));
 }
 
 std::vector<Trouble> Timeline::diagnose(const Patience& patience) {

@@ -4,8 +4,8 @@
 
 #include "sim/clients/actor.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/kafka/groups/coordinator.h"
-#include "sim/kafka/server/topic_aliases.h"
 #include "sim/pulsar/topics/addresses.h"
 
 namespace wt::cluster {
@@ -30,12 +30,6 @@ clients::Leadership agreed_leadership(const Cluster& cluster, std::string_view t
   return chosen;
 }
 
-// The history must know a topic under one name.
-void resolve_client_topic(const Cluster& cluster, std::string& topic) {
-  if (const controller::ImagePtr image = cluster.image())
-    topic = kafka::resolve_alias(*image, topic, "Metadata").value_or(topic);
-}
-
 }  // namespace
 
 const Clients::Client* Clients::find(const std::string& name) const {
@@ -57,12 +51,13 @@ void Clients::add(const clients::ActorOptions& options) {
   Process& process = cluster_.kernel().create_process("client-" + options.name);
   Client& client = clients_[options.name];
   client.process = process.id();
+  // The history must know a topic under one name.
   clients::ActorOptions resolved = options;
   if (resolved.consumer) {
-    for (std::string& topic : resolved.consumer->member.topics) resolve_client_topic(cluster_, topic);
+    for (std::string& topic : resolved.consumer->member.topics) topic = resolve_topic(cluster_, topic);
   }
   if (resolved.share_consumer) {
-    for (std::string& topic : resolved.share_consumer->topics) resolve_client_topic(cluster_, topic);
+    for (std::string& topic : resolved.share_consumer->topics) topic = resolve_topic(cluster_, topic);
   }
   client.actor = &process.emplace<clients::Actor>(process, around, resolved, history_);
 }
@@ -80,7 +75,7 @@ void Clients::submit(const std::string& name, std::uint64_t operation, clients::
                      std::function<void(const clients::Job&, const clients::Outcome&)> done) {
   Client& client = clients_.at(name);
   client.waiting.insert(operation);
-  for (clients::Operation& one : job.operations) resolve_client_topic(cluster_, one.batch.topic);
+  for (clients::Operation& one : job.operations) one.batch.topic = resolve_topic(cluster_, one.batch.topic);
   client.actor->add(std::move(job), [this, name, operation, finish = std::move(done)](
                                         const clients::Job& ended, const clients::Outcome& outcome) {
     clients_.at(name).waiting.erase(operation);

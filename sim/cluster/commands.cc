@@ -2,6 +2,7 @@
 
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/written_numbers.h"
+#include "sim/cluster/topic_names.h"
 
 namespace wt::cluster {
 namespace {
@@ -29,8 +30,9 @@ std::string run_command(const Command& command, const commands::Context& context
                         const json::object& request) {
   StatusOr<json::object> fields = commands::expand_shorthands(command.request(), request);
   if (!fields.ok()) return rejected(fields.status());
-  fields->erase(verb_of(command.kind));
-  return command.run(context, *fields);
+  json::object resolved = with_resolved_topics(context.cluster, *std::move(fields));
+  resolved.erase(verb_of(command.kind));
+  return command.run(context, resolved);
 }
 
 }  // namespace

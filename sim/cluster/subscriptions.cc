@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "sim/controller/names.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/pulsar/topics/topics.h"
 #include "sim/stream/keys.h"
 
@@ -48,7 +48,7 @@ void add_durable(Cluster& cluster, const stream::PartitionKey& key, std::int64_t
 std::optional<std::vector<SubscriptionView>> subscriptions_of(Cluster& cluster, std::string_view topic) {
   const controller::ImagePtr image = cluster.image();
   const controller::TopicState* state =
-      image == nullptr ? nullptr : image->topic(controller::kafka_topic_name(topic));
+      image == nullptr ? nullptr : image->topic(resolve_topic(cluster, topic));
   if (state == nullptr) return std::nullopt;
   std::vector<SubscriptionView> views;
   for (std::int32_t number = 0; number < state->partition_count(); ++number) {

@@ -5,6 +5,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/faults/retired.h"
+#include "sim/kernel/leniency.h"
 #include "sim/kernel/status.h"
 
 namespace wt {
@@ -223,6 +224,29 @@ bool matches(const FaultRule& rule, const FaultSite& site) {
   return partition_matches(rule, site);
 }
 
+// The dotted form is resolved when a rule is added, so it covers neither later topics nor patterns.
+void warn_of_dotted_filter(Kernel& kernel, const FaultRule& rule, const FaultSite& site) {
+  if (rule.topic.find('.') >= rule.topic.find('*') || !point_matches(rule.point, site.point->name) ||
+      site.point->name.starts_with("registry."))
+    return;
+  const auto check = [&](std::string_view topic) {
+    if (topic.empty() || topic_matches(rule.topic, topic)) return;
+    const std::size_t scheme_end = topic.find("://");
+    // A filter such as public.* means Kafka topics, not all of the default namespace.
+    if (scheme_end == std::string_view::npos && !rule.topic.starts_with("public.default.")) return;
+    std::string dotted = scheme_end == std::string_view::npos ? "public.default." + std::string(topic)
+                                                              : std::string(topic.substr(scheme_end + 3));
+    std::ranges::replace(dotted, '/', '.');
+    if (!topic_matches(rule.topic, dotted)) return;
+    warn_leniently(kernel, "rule.topic." + rule.topic,
+                   "The rule for '" + rule.topic + "' does not act on " + std::string(topic) +
+                       ". To cover that topic, spell the filter like this name, not in the dotted form.");
+  };
+  check(site.topic);
+  if (site.names == nullptr) return;
+  for (const FaultNames::Partition& named : site.names->partitions) check(named.topic);
+}
+
 bool used_up(const FaultRule& rule, std::uint64_t hits) {
   return rule.count >= 0 && hits >= static_cast<std::uint64_t>(rule.count);
 }
@@ -391,7 +415,11 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
   FaultDecision observed;
   for (auto& [id, armed] : rules_) {
     const FaultRule& rule = armed.rule;
-    if (!armed.paths[static_cast<std::size_t>(site.point->path)] || !matches(rule, site)) continue;
+    if (!armed.paths[static_cast<std::size_t>(site.point->path)]) continue;
+    if (!matches(rule, site)) {
+      warn_of_dotted_filter(kernel_, rule, site);
+      continue;
+    }
     const std::uint64_t occurrence = armed.passes++;
     if (occurrence < rule.skip || (occurrence - rule.skip + 1) % rule.every != 0) continue;
     if (rule.probability_ppm < kPpmAlways &&

@@ -97,6 +97,9 @@ Result<LoadSummary> load_data(const Context& context, const LoadRequest& request
     dump::ParserOptions options;
     options.topic = request.topic;
     options.key_separator = request.key_separator;
+    options.has_topic = [image = context.cluster.image()](const std::string& topic) {
+      return image != nullptr && image->topic(topic) != nullptr;
+    };
     if (request.restart)
       options.restart = request.restart == "whole" ? dump::Restart::whole : dump::Restart::data;
     transfers.parser =

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/escaping.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/pulsar/schemas/inspect.h"
 #include "sim/pulsar/schemas/key_value.h"
 #include "sim/registry/formats.h"
@@ -234,7 +235,8 @@ StatusOr<std::string> RecordCodecs::encode(const std::string& topic, const std::
   if (!cluster_.options().registry)
     return make_status(StatusCode::kInvalidArgument, "The cluster has no schema registry.");
   const registry::Subjects& subjects = known_subjects();
-  const std::string subject = registry::qualify(choice.subject.value_or(topic + "-" + part));
+  const std::string subject =
+      registry::qualify(choice.subject ? *choice.subject : subject_of_topic(cluster_, subjects, topic, part));
   if (subjects.latest(subject) == 0)
     return make_status(StatusCode::kNotFound, "The registry has no subject '" + subject + "'.");
   const std::int32_t number = choice.version.value_or(subjects.latest(subject));

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/dump/console_exports.h"
+#include "sim/controller/dotted_names.h"
 #include "sim/controller/names.h"
 #include "sim/formats/text/utf8.h"
 
@@ -84,6 +85,7 @@ Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOpti
       limits_(limits),
       topic_(options.topic),
       key_separator_(options.key_separator),
+      has_topic_(options.has_topic),
       values_(limits.line_bytes,
               options.topic ? JsonSequence::Items::bare_values : JsonSequence::Items::lines) {
   contents_.restart = options.restart;
@@ -130,8 +132,10 @@ Status Parser::take_line(std::string_view line) {
   // Files that were concatenated have a mark at the beginning of each.
   if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());
   const std::size_t first = line.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return ok_status();
-  if (key_separator_) return take_keyed_line(line);
+  const bool is_blank = first == std::string_view::npos;
+  if (key_separator_ && (!is_blank || line.find(*key_separator_) != std::string_view::npos))
+    return take_keyed_line(line);
+  if (is_blank) return ok_status();
   if (!is_json_) is_json_ = line[first] == '{' || (line[first] == '[' && !begins_with_tag(line));
   if (Status checked = *is_json_ ? ok_status() : check_pulsar_client_line(line, lines_); !checked.ok())
     return checked;
@@ -338,9 +342,21 @@ Status Parser::take_header(const json::object& fields) {
   return header.status();
 }
 
+// A dump describes each topic before its contents, so its dotted names are never taken for aliases.
+std::string Parser::topic_named(std::string_view given) const {
+  const auto exists = [this](const std::string& topic) {
+    const auto log = contents_.logs.lower_bound({topic, 0});
+    return contents_.topics.contains(topic) || (log != contents_.logs.end() && log->first.first == topic) ||
+           (has_topic_ && has_topic_(topic));
+  };
+  std::string name = controller::kafka_topic_name(given);
+  if (name.find('.') == std::string::npos || exists(name)) return name;
+  return controller::find_dotted_topic(exists, name).value_or(name);
+}
+
 StatusOr<StagedLog*> Parser::log_of(std::string_view topic, std::int32_t partition) {
   if (last_log_ != nullptr && last_name_.second == partition && last_name_.first == topic) return last_log_;
-  StatusOr<std::string> name = loadable_topic(topic);
+  StatusOr<std::string> name = loadable_topic(topic_named(topic));
   if (!name.ok()) return name.status();
   const auto [log, is_new] = contents_.logs.try_emplace({*std::move(name), partition}, line_number_);
   if (is_new && ++descriptions_ > limits_.descriptions)
@@ -357,14 +373,14 @@ Status Parser::take_record(bool is_of_version_1) {
   // Records that take turns would scatter a sequence of offsets.
   if (!record_.partition && (is_of_version_1 || (record_.offset && !has_key))) {
     record_.partition = 0;
-    if (has_key) contents_.keyed_in_partition_0.insert(controller::kafka_topic_name(record_.topic));
+    if (has_key) contents_.keyed_in_partition_0.insert(topic_named(record_.topic));
   }
   // Even a waiting record makes its topic and its partition known.
   const StatusOr<StagedLog*> log = log_of(record_.topic, record_.partition.value_or(0));
   if (!log.ok()) return log.status();
   const bool must_wait = !record_.partition || record_.key_schema || record_.value_schema || is_export();
   if (must_wait || !contents_.waiting.empty()) {
-    const std::string topic = controller::kafka_topic_name(record_.topic);
+    const std::string topic = topic_named(record_.topic);
     if (must_wait || contents_.waiting.contains(topic)) {
       contents_.waiting[topic].push_back({line_number_, WaitingRecord(record_)});
       return ok_status();
@@ -452,6 +468,7 @@ Status Parser::add(TopicLine line) {
   const auto [known, is_new] = contents_.topics.try_emplace(*name);
   if (!is_new) return bad_line(absl::StrCat("Line ", known->second.number, " describes the same topic."));
   known->second = {line_number_, std::move(line)};
+  last_log_ = nullptr;  // The last name may now mean this topic.
   return ok_status();
 }
 
@@ -465,7 +482,7 @@ Status Parser::add(PartitionLine line) {
 
 Status Parser::add(CommittedOffsetLine line) {
   if (restores()) return ok_status();
-  line.topic = controller::kafka_topic_name(line.topic);
+  line.topic = topic_named(line.topic);
   Contents::Lines<CommittedOffsetLine>& lines = contents_.offsets_by_group[line.group];
   return keep(lines, std::move(line));
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <deque>
+#include <functional>
 #include <set>
 #include "sim/cluster/dump/bare_json.h"
 #include "sim/cluster/dump/bare_lines.h"
@@ -44,6 +45,8 @@ struct ParserOptions {
   std::optional<std::string>
       topic;  // With it, the file has bare values or a console's export for this topic.
   std::optional<std::string> key_separator{};  // With it, each line has a key and a value for that topic.
+  std::function<bool(const std::string&)>
+      has_topic{};  // With it, dotted names reach the topics of a cluster.
 };
 
 using PartitionName = std::pair<std::string, std::int32_t>;
@@ -120,6 +123,7 @@ class Parser {
   bool restores() const noexcept { return contents_.restart == Restart::whole; }
   Status close_saved_log();
   Status finish();
+  std::string topic_named(std::string_view given) const;
   StatusOr<StagedLog*> log_of(std::string_view topic, std::int32_t partition);
 
   template <class Line>
@@ -158,6 +162,7 @@ class Parser {
   std::int64_t version_ = 1;  // A file without a header may be one of the first version.
   std::optional<std::string> topic_;
   std::optional<std::string> key_separator_;
+  std::function<bool(const std::string&)> has_topic_;
   std::optional<bool>
       is_json_;  // The first of the bare values decides whether they are JSON or lines of text.
   std::optional<bool> is_export_;

@@ -12,6 +12,7 @@
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "sim/kafka/wire/messages/streams_groups.h"
 
 namespace wt::kafka {
 namespace {
@@ -47,7 +48,8 @@ bool names_topic(const Table& table, const Field& field) {
                                        "repartition_sink_topics", "sink_topic"});
   const std::string_view name = field.name;
   if (field.entity == Entity::topic || std::ranges::count(kUnmarked, name) > 0) return true;
-  return name == "name" && std::string_view(table.all().back().name) == "topic_configs";
+  return name == "name" && (&table == &StreamsGroupHeartbeatParts::TopicInfo::kTable ||
+                            &table == &StreamsGroupDescribeParts::TopicInfo::kTable);
 }
 
 // Every name of a topic in a message.

@@ -511,4 +511,11 @@ TEST_CASE("a key ends at the first separator of its line") {
   CHECK(warnings_of(sim).empty());
 }
 
+TEST_CASE("a blank line that has the key separator is a record") {
+  DumpSim sim;
+  CHECK(sim.load("\t\n \t \n \n\n\t\t", R"("topic":"tabs","key_separator":"\t")").at("records") == 3);
+  CHECK(sim.load(" \n\t\n", R"("topic":"blanks","key_separator":" ")").at("records") == 1);
+  CHECK_THAT(sim.dump(), Contains(R"("key":" ","value":" ")") && Contains(R"("key":"","value":"\t")"));
+}
+
 }  // namespace wt::dump_test

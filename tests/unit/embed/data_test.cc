@@ -45,3 +45,14 @@ TEST_CASE("a dump starts another cluster, whose recording replays without the fi
   CHECK_THROWS_WITH(wavetank::Cluster(options), Catch::Contains("Cannot load '" + file));
   std::filesystem::remove(options.recording.path);
 }
+
+TEST_CASE("the C++ interface takes each form of a topic's name") {
+  const std::string name = GENERATE("public.default.orders", "public/default/orders");
+  wavetank::Cluster cluster;
+  cluster.create_topic("orders");
+  cluster.write(name, {wavetank::TopicRecord()});
+  CHECK(cluster.partition(name).hw == 1);
+  CHECK(cluster.wait_until(
+      [&name](const wavetank::View& view) { return view.has_topic(name) && view.partition(name, 0).hw == 1; },
+      std::chrono::seconds(1)));
+}

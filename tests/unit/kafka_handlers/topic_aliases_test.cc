@@ -1,6 +1,8 @@
 // KoP's and StreamNative's names for the topics of a Pulsar namespace.
 #include "sim/kafka/server/topic_aliases.h"
+#include "sim/kafka/server/own_names.h"
 #include "sim/kafka/wire/messages/metadata.h"
+#include "sim/kafka/wire/messages/streams_groups.h"
 #include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 
@@ -99,6 +101,19 @@ TEST_CASE("aliases cover dotted namespaces, and ACLs for what does not exist yet
   CHECK(resolve_alias(*image, "acme/shop/orders", "CreateAcls") == "persistent://acme/shop/orders");
   CHECK(resolve_alias(*image, "acme/shop/", "CreateAcls") == "persistent://acme/shop/");
   CHECK(!resolve_alias(*image, "acme/shop/", "CreateTopics"));
+}
+
+TEST_CASE("the changelog of a streams topology may have an alias") {
+  Shop sim;
+  Request request;
+  request.api = find_api(88);
+  request.body = AnyMessage(StreamsGroupHeartbeatRequest::kTable);
+  auto& topology = request.body.get<StreamsGroupHeartbeatRequest>()->topology.emplace();
+  auto& changelog = topology.subtopologies.emplace_back().state_changelog_topics.emplace_back();
+  changelog.name = "public.shop.orders";
+  ConnectionState client;
+  OwnNames(client, *sim.cluster.broker(1)).resolve(request);
+  CHECK(changelog.name == kFullName);
 }
 
 TEST_CASE("a Kafka topic keeps its dotted name") {
