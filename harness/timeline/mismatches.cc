@@ -5,9 +5,12 @@
 #include <optional>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "harness/timeline/log_facts.h"
 #include "sim/cluster/commands/record_schema.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/controller/names.h"
 #include "sim/formats/records/record.h"
 #include "sim/formats/text/nearest_name.h"
@@ -31,6 +34,20 @@ std::string digits_in_name(std::string name) {
   return name;
 }
 
+// A word ends at a separator, or where camel case begins the next.
+std::vector<std::string> words_in_name(const std::string& name) {
+  std::vector<std::string> words(1);
+  bool follows_lower = false;
+  for (const char letter : name) {
+    const auto code = static_cast<unsigned char>(letter);
+    const bool separates = letter == '-' || letter == '_' || letter == '.';
+    if (separates || (follows_lower && absl::ascii_isupper(code))) words.emplace_back();
+    if (!separates) words.back() += absl::ascii_tolower(code);
+    follows_lower = absl::ascii_islower(code);
+  }
+  return words;
+}
+
 // Numbered topics and those with a suffix such as -dlq differ on purpose.
 bool are_similar_topics(const std::string& one, const std::string& other) {
   if (std::ranges::count(kafka::spellings_of(one), other) +
@@ -42,13 +59,13 @@ bool are_similar_topics(const std::string& one, const std::string& other) {
   if (!first || !second || std::abs(std::ssize(first->local) - std::ssize(second->local)) > 1 ||
       digits_in_name(first->local) != digits_in_name(second->local))
     return false;
-  // So do those with a short last part, such as sales-eu and sales-us.
-  const std::size_t last = first->local.find_last_of("-_.");
-  if (last != std::string::npos && first->local.size() - last <= 3 && first->local != second->local &&
-      second->local.starts_with(first->local.substr(0, last + 1)))
-    return false;
-  NearestName nearest(first->local);
-  nearest.offer(second->local);
+  // So do siblings such as sales-east and sales-west, which only their common words make look alike.
+  std::vector<std::string> words = words_in_name(first->local);
+  std::vector<std::string> other_words = words_in_name(second->local);
+  if (words == other_words) return true;
+  std::erase_if(words, [&other_words](const std::string& word) { return std::erase(other_words, word) > 0; });
+  NearestName nearest(absl::StrJoin(words, ""));
+  nearest.offer(absl::StrJoin(other_words, ""));
   return !nearest.hint().empty();
 }
 
@@ -107,14 +124,10 @@ std::optional<std::int32_t> id_before_value(cluster::commands::RecordCodecs& cod
   return id;
 }
 
-// A serializer names the subject after the topic as its client spells that.
 std::string value_subject_of(cluster::Cluster& cluster, const std::string& topic) {
-  std::vector<std::string> names = kafka::spellings_of(topic);
-  names.insert(names.begin(), topic);
-  for (const std::string& name : names) {
-    if (cluster.registry_subjects().latest(name + "-value") != 0) return name + "-value";
-  }
-  return "";
+  const auto& subjects = cluster.registry_subjects();
+  const std::string subject = cluster::subject_of_topic(cluster, subjects, topic, "value");
+  return subjects.latest(subject) != 0 ? subject : "";
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/timeline/log_facts.h"
+#include "harness/timeline/mismatches.h"
 #include "harness/timeline/text.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/records/record.h"
@@ -62,13 +63,16 @@ bool Retries::on_record(const TraceRecord& record, const TracedTexts& texts) {
     case ("partition.attempt"_label).hash():
       if (attempts_.size() == kMostUnacknowledged) attempts_.pop_front();
       attempts_.push_back({writer_, static_cast<std::int64_t>(record.a), static_cast<std::int32_t>(record.b),
-                           static_cast<std::uint32_t>(record.c), record.time_ns});
+                           record.c, record.time_ns});
       return true;
     case ("partition.attempt.closed"_label).hash():
       std::erase_if(attempts_, [&record](const Attempt& one) {
         return std::cmp_equal(one.offset, record.b) && std::cmp_equal(one.leader_epoch, record.c) &&
                subject_key(one.writer.place, low_of(one.writer.detail)) == record.a;
       });
+      return true;
+    case ("load.restored"_label).hash():
+      add_restored_tail(texts.behind(record.a), static_cast<std::int32_t>(record.b));
       return true;
     case ("kafka.produce.stored"_label).hash():
       add_kafka_write(record);
@@ -171,7 +175,7 @@ void Retries::search_twin(Unacknowledged& write) {
   }
 }
 
-// The log has the attempt if its offset belongs to its leader's epoch. The checksum covers the client's
+// The log has the attempt if its offset belongs to its leader's epoch. The key covers the client's
 // timestamps.
 void Retries::search_twin(Attempt& attempt) {
   const broker::Partition* const log =
@@ -182,12 +186,54 @@ void Retries::search_twin(Attempt& attempt) {
   while (!attempt.twin && next < std::min(log->high_watermark(), attempt.offset + kFarthestTwin)) {
     std::optional<formats::Entry> other = cached_entry(*log, next, false);
     next = other ? other->header.next_offset() : next + 1;
-    if (other && other->header.base_offset > attempt.offset && formats::retry_key(*other) == attempt.crc)
+    if (other && other->header.base_offset > attempt.offset &&
+        formats::retry_key(*other) == attempt.retry_key)
       attempt.twin = std::move(other);
   }
 }
 
+void Retries::add_restored_tail(const std::string& topic, std::int32_t partition) {
+  const broker::Partition* const log = leader_log(cluster_, topic, partition);
+  if (log == nullptr) return;
+  RestoredTail tail;
+  std::int64_t before = tail.searched_end = tail.end = log->log_end_offset();
+  for (std::size_t count = 0; count < kMostUnacknowledged && before > log->log_start_offset(); ++count) {
+    const std::optional<formats::Entry> entry = cached_entry(*log, before - 1, false);
+    if (!entry) break;
+    before = std::min(before - 1, entry->header.base_offset);
+    if (formats::may_be_doubled(entry->header)) tail.offsets.emplace(formats::retry_key(*entry), before);
+  }
+  if (!tail.offsets.empty()) remembered(restored_, {topic, partition}) = std::move(tail);
+}
+
+// It is advice, because an application may have set the same timestamp itself.
+void Retries::search_twin(const broker::Partition& log, RestoredTail& tail) {
+  while (!tail.duplicate && tail.searched_end < std::min(log.high_watermark(), tail.end + kFarthestTwin)) {
+    const std::optional<formats::Entry> entry = cached_entry(log, tail.searched_end, false);
+    tail.searched_end = entry ? entry->header.next_offset() : tail.searched_end + 1;
+    if (!entry || !formats::may_be_doubled(entry->header)) continue;
+    const auto first = tail.offsets.find(formats::retry_key(*entry));
+    if (first == tail.offsets.end()) continue;
+    const bool is_pulsar = entry->header.kind == formats::PayloadKind::kPulsarEntry;
+    tail.duplicate = Trouble{
+        .kind = Trouble::Kind::duplicate,
+        .text = absl::StrCat(
+            log.identity().name(), " has a duplicate at the offsets ", first->second, " and ",
+            entry->header.base_offset,
+            ": a record was sent again after the restart with the same timestamp, as in a retry without ",
+            is_pulsar ? "deduplication." : "enable.idempotence."),
+        .partitions = {log.identity().name()},
+        .time_ns = from_ms(entry->header.append_time_ms),
+        .error = kAdvice};
+  }
+}
+
 void Retries::examine(Findings& found) {
+  for (auto& [place, tail] : restored_) {
+    if (const broker::Partition* const log = leader_log(cluster_, place.first, place.second))
+      search_twin(*log, tail);
+    if (tail.duplicate) found.add(*tail.duplicate);
+  }
   std::set<std::pair<std::string, std::string>> named;
   const auto name = [&](const Writer& writer, bool is_pulsar, std::int64_t own, std::int64_t twin,
                         TimeNs time_ns) {
@@ -228,6 +274,7 @@ std::string Retries::writer_without_acks(const broker::replicated::Loss& loss) c
 void Retries::forget() {
   unacknowledged_.clear();
   attempts_.clear();
+  restored_.clear();
   one_way_.clear();
   messages_.clear();
 }

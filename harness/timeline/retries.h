@@ -47,10 +47,17 @@ class Retries {
     Writer writer;
     std::int64_t offset = 0;
     std::int32_t leader_epoch = 0;
-    std::uint32_t crc = 0;
+    std::uint64_t retry_key = 0;
     TimeNs time_ns = 0;
     std::int64_t searched_end = 0;
     std::optional<formats::Entry> twin{};
+  };
+  // The last entries of a log before a restart. Nobody knows which of them were acknowledged.
+  struct RestoredTail {
+    std::map<std::uint64_t, std::int64_t> offsets;  // by retry_key()
+    std::int64_t end = 0;
+    std::int64_t searched_end = 0;
+    std::optional<Trouble> duplicate;
   };
   struct OneWay {
     std::string client;
@@ -63,6 +70,8 @@ class Retries {
   void add_pulsar_drop(const TraceRecord& record);
   void search_twin(Unacknowledged& write);
   void search_twin(Attempt& attempt);
+  void add_restored_tail(const std::string& topic, std::int32_t partition);
+  static void search_twin(const broker::Partition& log, RestoredTail& tail);
 
   cluster::Cluster& cluster_;
   EventList& events_;
@@ -70,6 +79,7 @@ class Retries {
   Writer writer_;
   std::deque<Unacknowledged> unacknowledged_;
   std::deque<Attempt> attempts_;
+  std::map<std::pair<std::string, std::int32_t>, RestoredTail> restored_;
   std::map<std::uint64_t, OneWay> one_way_;  // the latest adjacent writes with acks=0, by subject_key()
   // The entries of Pulsar messages, by the hash of partition and producer, the sequence id and the content.
   std::map<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, std::optional<std::uint64_t>> messages_;

@@ -68,6 +68,9 @@ bool Subscribers::on_record(const TraceRecord& record, const TracedTexts& texts)
     case ("pulsar.subscription.seeks"_label).hash():
       add_position(record);
       return true;
+    case ("controller.batch.applied"_label).hash():
+      late_retentions_.compare_metadata();
+      return true;
     case ("pulsar.consumer.schema"_label).hash():
       remembered(remembered(subscriptions_, {place_.topic, place_.name}).schema_types,
                  texts.behind(record.a)) = texts.behind(record.b);
@@ -120,7 +123,7 @@ pulsar::TopicPtr Subscribers::traced_topic() const {
 // Without a retention, Pulsar keeps only the backlog. It looks for the rest every two minutes.
 bool Subscribers::is_unretained(std::int64_t ordinal) const {
   const pulsar::TopicPtr topic = traced_topic();
-  if (topic == nullptr || topic->limits().inactive.retention_min != 0) return false;
+  if (topic == nullptr) return false;
   const auto holds_it = [ordinal](const auto& one) {
     return one.second->cursor().is_durable() && one.second->cursor().acks().mark() <= ordinal;
   };
@@ -129,8 +132,10 @@ bool Subscribers::is_unretained(std::int64_t ordinal) const {
       std::ranges::any_of(topic->subscriptions(), holds_it))
     return false;
   const std::optional<TimeNs> since_ns = unread_since(log, ordinal, true);
-  return since_ns &&
-         cluster_.kernel().now() - std::max(*since_ns, cluster_.kernel().epoch()) >= 2 * kMinute_ns;
+  const std::optional<TimeNs> until_ns = topic->limits().inactive.retention_min == 0
+                                             ? cluster_.kernel().now()
+                                             : late_retentions_.unheld_until(log, ordinal);
+  return since_ns && until_ns && *until_ns - std::max(*since_ns, cluster_.kernel().epoch()) >= 2 * kMinute_ns;
 }
 
 std::string Subscribers::advice_for(const broker::Partition& log, const pulsar::Consumer& consumer,
@@ -147,7 +152,7 @@ std::string Subscribers::advice_for(const broker::Partition& log, const pulsar::
     return "";
   return absl::StrCat(
       "has received messages of ", log.identity().name(),
-      " that Pulsar could have deleted: no subscription held them, and the topic has no retention");
+      " that Pulsar could have deleted: no subscription held them while the topic had no retention");
 }
 
 void Subscribers::add_to(Audience& audience) const {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/timeline/event.h"
+#include "harness/timeline/late_retentions.h"
 #include "harness/timeline/mismatches.h"
 #include "harness/timeline/traced_texts.h"
 #include "harness/timeline/trouble_history.h"
@@ -24,7 +25,7 @@ namespace wt::harness {
 class Subscribers {
  public:
   Subscribers(cluster::Cluster& cluster, EventList& events, TroubleHistory& history)
-      : cluster_(cluster), events_(events), history_(history) {}
+      : cluster_(cluster), events_(events), history_(history), late_retentions_(cluster) {}
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
   // Notes how the attached consumers are doing. Those that leave are noted when they do.
@@ -107,6 +108,7 @@ class Subscribers {
   cluster::Cluster& cluster_;
   EventList& events_;
   TroubleHistory& history_;
+  LateRetentions late_retentions_;
   Place place_;
   std::map<std::pair<std::string, std::string>, Past> subscriptions_;  // by topic and name
   std::map<std::pair<std::string, std::string>, Listing> listings_;    // by namespace and pattern

@@ -13,6 +13,7 @@
 #include "sim/cluster/dump/seeds.h"
 #include "sim/cluster/dump/steps.h"
 #include "sim/cluster/replication.h"
+#include "sim/controller/names.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/options.h"
 #include "sim/kernel/leniency.h"
@@ -248,9 +249,23 @@ class Loader : public std::enable_shared_from_this<Loader> {
     for_each_commit([this](OffsetLines lines) { return start_commit(lines); });
     if (cluster_.replication() != nullptr) steps_.add({}, [this] { return flush_logs(); });
     if (!restarts()) return;
+    steps_.add({}, [this] { return trace_restored_logs(); });
     last_change_ = end_of_restart(contents_);
     steps_.add("the controller", [this] { return start_change(last_change_); });
     steps_.add("the leaders of the loaded partitions", [this] { return cluster_.settled(); });
+  }
+
+  // Clients that have stayed up may repeat what these logs end with.
+  bool trace_restored_logs() {
+    Kernel& kernel = cluster_.kernel();
+    for (const auto& [name, log] : contents_.logs) {
+      const auto partition = open_partition(cluster_, name.first, name.second);
+      if (partition == nullptr || controller::is_internal_topic(name.first)) continue;
+      const std::uint64_t topic = kernel.trace().hash_of(name.first);
+      kernel.record(0, "load.restored"_label, topic, static_cast<std::uint64_t>(name.second),
+                    static_cast<std::uint64_t>(partition->log_end_offset()));
+    }
+    return true;
   }
 
   // Loaded data stands for what was there before the test, so a power failure must not take it.

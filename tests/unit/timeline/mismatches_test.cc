@@ -79,6 +79,48 @@ TEST_CASE("a message that Pulsar could have deleted is named") {
   CHECK(Catch::Contains("that Pulsar could have deleted").match(rig.live()) == (keeper == "nothing"));
 }
 
+TEST_CASE("topics that differ in a whole word are siblings") {
+  const auto [read, written, is_similar] =
+      GENERATE(table<std::string, std::string, bool>({{"sales-eu", "sales-us", false},
+                                                      {"sales-east", "sales-west", false},
+                                                      {"eu.sales", "us.sales", false},
+                                                      {"salesEur", "salesUsd", false},
+                                                      {"user-created", "user-updated", false},
+                                                      {"sales-eu", "sales-EU", true},
+                                                      {"sales-eu", "sale-eu", true},
+                                                      {"user_events", "userEvents", true}}));
+  CAPTURE(read, written);
+  Rig rig;
+  rig.run("create_topic", R"("name":")" + written + "\"");
+  rig.run("write_records", R"("records":[{"value":"a"}],"topic":")" + written + "\"");
+  rig.run("add_client", R"("name":"c","pulsar_consumer":{"subscription":"mail","topic":")" + read + "\"}");
+  rig.pass(7);
+  CHECK(Catch::Contains("the similar topic").match(rig.at_the_end()) == is_similar);
+}
+
+TEST_CASE("a retention does not save what Pulsar could have deleted before it") {
+  const std::string scope = GENERATE("namespaces/public/default", "persistent/public/default/orders");
+  const std::string keeper = GENERATE("nothing", "youth", "subscription");
+  CAPTURE(scope, keeper);
+  Rig rig;
+  if (keeper == "subscription")
+    rig.run("add_client", R"("name":"first","pulsar_consumer":{"topic":"orders","subscription":"audit"})");
+  rig.write();
+  rig.pass(keeper == "youth" ? 60 : 130);
+  for (const char* const minutes : {"60", "-1"}) {
+    rig.run("pulsar_admin_request",
+            R"("method":"POST","path":"/admin/v2/)" + scope +
+                R"(/retention","body":{"retentionSizeInMB":-1,"retentionTimeInMinutes":)" + minutes + "}");
+    rig.pass(130);
+  }
+  if (keeper == "subscription") {
+    rig.run("poll", R"("client":"first","count":1)");
+    rig.run("acknowledge", R"("client":"first","value":["a"])");
+  }
+  rig.run("add_client", R"("name":"c","pulsar_consumer":{"topic":"orders","subscription":"mail"})");
+  CHECK(Catch::Contains("that Pulsar could have deleted").match(rig.live()) == (keeper == "nothing"));
+}
+
 TEST_CASE("a seek to a message that Pulsar could have deleted is named") {
   const bool is_acknowledged = GENERATE(false, true);
   Rig rig;
