@@ -11,10 +11,41 @@ namespace {
 
 constexpr std::size_t kMostDetailsTried = 32;
 
-Conversion attempt(const Transcript& transcript, const std::set<Detail>& left_out) {
-  Conversion conversion = write_scenario(transcript, left_out);
+Conversion attempt(const Transcript& transcript, const std::set<Detail>& left_out,
+                   Timing timing = Timing::brief) {
+  Conversion conversion = write_scenario(transcript, left_out, timing);
   conversion.difference = find_difference(conversion.scenario, transcript);
   return conversion;
+}
+
+Conversion with_most_details(const Transcript& transcript) {
+  // The counts of a rule fit only the clients that it was written for.
+  std::set<Detail> always;
+  if (transcript.has_real_clients) always.insert(kOriginalRules);
+  Conversion whole = attempt(transcript, always);
+  if (whole.difference.empty()) return whole;
+  // The least valuable details come first.
+  std::vector<Detail> details = {transcript.has_real_clients ? kMembership : kOriginalRules};
+  for (Detail detail = kResults + 1; detail < std::min(transcript.details.size(), kMostDetailsTried);
+       ++detail)
+    details.push_back(detail);
+  details.insert(transcript.has_real_clients ? details.end() : details.begin() + 1, kResults);
+  for (const Detail detail : details) {
+    std::set<Detail> left_out = always;
+    left_out.insert(detail);
+    if (Conversion less = attempt(transcript, left_out); less.difference.empty()) return less;
+  }
+  std::set<Detail> all(details.begin(), details.end());
+  for (Detail detail = kResults; detail < transcript.details.size(); ++detail) all.insert(detail);
+  all.insert(kOriginalRules);
+  Conversion best = attempt(transcript, all);
+  std::ranges::reverse(details);
+  for (const Detail detail : details) {
+    std::set<Detail> left_out = best.left_out;
+    left_out.erase(detail);
+    if (Conversion more = attempt(transcript, left_out); more.difference.empty()) best = std::move(more);
+  }
+  return best.difference.empty() ? best : whole;
 }
 
 struct Observed {
@@ -74,38 +105,22 @@ std::int64_t dropped_faults(const Conversion& conversion, const Transcript& tran
         return is_fault && action.needs && conversion.left_out.contains(*action.needs);
       });
   if (left_out > 0 || transcript.faults.empty()) return left_out;
-  const FiredFaults fired = observe_scenario(conversion.scenario).faults;
-  return std::ranges::count_if(transcript.faults, [&fired](const auto& one) { return !fired.contains(one); });
+  FiredFaults fired = observe_scenario(conversion.scenario).faults;
+  std::int64_t unreached = 0;
+  for (const auto& [fault, hits] : transcript.faults)
+    unreached += std::max<std::int64_t>(hits - fired[fault], 0);
+  return unreached;
 }
 
 Conversion convert(const Transcript& transcript) {
-  // The counts of a rule fit only the clients that it was written for.
-  std::set<Detail> always;
-  if (transcript.has_real_clients) always.insert(kOriginalRules);
-  Conversion whole = attempt(transcript, always);
-  if (whole.difference.empty()) return whole;
-  // The least valuable details come first.
-  std::vector<Detail> details = {transcript.has_real_clients ? kMembership : kOriginalRules};
-  for (Detail detail = kResults + 1; detail < std::min(transcript.details.size(), kMostDetailsTried);
-       ++detail)
-    details.push_back(detail);
-  details.insert(transcript.has_real_clients ? details.end() : details.begin() + 1, kResults);
-  for (const Detail detail : details) {
-    std::set<Detail> left_out = always;
-    left_out.insert(detail);
-    if (Conversion less = attempt(transcript, left_out); less.difference.empty()) return less;
-  }
-  std::set<Detail> all(details.begin(), details.end());
-  for (Detail detail = kResults; detail < transcript.details.size(); ++detail) all.insert(detail);
-  all.insert(kOriginalRules);
-  Conversion best = attempt(transcript, all);
-  std::ranges::reverse(details);
-  for (const Detail detail : details) {
-    std::set<Detail> left_out = best.left_out;
-    left_out.erase(detail);
-    if (Conversion more = attempt(transcript, left_out); more.difference.empty()) best = std::move(more);
-  }
-  return best.difference.empty() ? best : whole;
+  Conversion brief = with_most_details(transcript);
+  if (!transcript.has_real_clients || !brief.difference.empty()) return brief;
+  const std::size_t missing = missing_troubles(brief.scenario, transcript).size();
+  if (missing == 0) return brief;
+  // Many short pauses can add up to the time after which the diagnosis names a stall.
+  Conversion timed = attempt(transcript, brief.left_out, Timing::exact);
+  return timed.difference.empty() && missing_troubles(timed.scenario, transcript).size() < missing ? timed
+                                                                                                   : brief;
 }
 
 }  // namespace wt::harness::convert

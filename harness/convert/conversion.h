@@ -14,8 +14,12 @@ struct Conversion {
   std::set<Detail> left_out{};
 };
 
+// An exact scenario also has the short pauses of real clients, and their disconnections at the end.
+enum class Timing : std::uint8_t { brief, exact };
+
 // Writes the steps and expectations, and runs nothing.
-Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& left_out);
+Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& left_out,
+                          Timing timing = Timing::brief);
 // Runs the scenario as its file would be read, and returns how it ends otherwise than the transcript.
 std::string find_difference(const scenario::Scenario& written, const Transcript& transcript);
 // Runs the scenario, and returns the sentences of the recording's diagnosis that its own lacks.

@@ -8,6 +8,7 @@
 
 #include "harness/convert/loads.h"
 #include "sim/cluster/commands/rule_names.h"
+#include "sim/cluster/topic_names.h"
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
 #include "sim/pulsar/topics/topic_properties.h"
@@ -33,12 +34,23 @@ json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAc
   return call;
 }
 
-bool is_inside_write(std::string_view point) {
-  static constexpr auto kPrefixes = std::to_array<std::string_view>(
-      {"append.", "broker.derived.", "metadata.cas", "objects.put", "ledgers.add", "disk.",
-       "replica.appended", "replica.hw.", "txn.", "pulsar.txn."});
-  return std::ranges::any_of(kPrefixes,
-                             [point](std::string_view prefix) { return point.starts_with(prefix); });
+// Whether a send or the end of a transaction passes the point, possibly after its response.
+bool is_inside_write(std::uint64_t point_hash) {
+  // clang-format off
+  static const std::array kPoints = {
+      &"append.admitted"_point, &"append.lane.entered"_point, &"append.wal.before"_point,
+      &"append.wal.durable"_point, &"append.protected"_point, &"append.intent.written"_point,
+      &"append.head.before"_point, &"append.head.committed"_point, &"append.index.written"_point,
+      &"append.recovery.started"_point, &"append.recovery.resolved"_point, &"broker.derived.before"_point,
+      &"disk.write"_point, &"disk.flush"_point, &"replica.appended"_point, &"replica.hw.before"_point,
+      &"ledgers.add"_point, &"pulsar.txn.prepared"_point, &"pulsar.txn.appended"_point,
+      &"pulsar.txn.markers.call"_point, &"pulsar.txn.marker.received"_point,
+      &"pulsar.txn.marker.appended"_point, &"pulsar.txn.acks.written"_point, &"pulsar.txn.completing"_point,
+      &"txn.prepared"_point, &"txn.appended"_point, &"txn.answer.before"_point, &"txn.verify.call"_point,
+      &"txn.verified"_point, &"txn.markers.call"_point, &"txn.marker.received"_point,
+      &"txn.marker.appended"_point, &"txn.completing"_point, &"metadata.cas"_point, &"objects.put"_point};
+  // clang-format on
+  return std::ranges::count(kPoints, point_hash, &FaultPoint::hash) > 0;
 }
 
 Records records_of_send(const json::object& call, const std::string& topic) {
@@ -92,6 +104,19 @@ bool Draft::is_real(ConnectionId connection) {
     transcript_.has_real_clients = transcript_.has_real_clients || known->second;
   }
   return known->second;
+}
+
+bool Draft::is_restored(const Place& place, std::int64_t offset) {
+  const controller::ImagePtr image = has_restarted() ? cluster().image() : nullptr;
+  const controller::TopicState* const topic = image == nullptr ? nullptr : image->topic(place.first);
+  const auto end =
+      topic == nullptr ? restored_ends_.end() : restored_ends_.find({topic->topic_id, place.second});
+  return end != restored_ends_.end() && offset >= 0 && offset < end->second;
+}
+
+void Draft::on_restored(const Place& place, std::int64_t end_offset) {
+  if (const controller::TopicState* const topic = cluster().image()->topic(place.first))
+    restored_ends_[{topic->topic_id, place.second}] = end_offset;
 }
 
 void Draft::see_consumer_schema() {
@@ -265,7 +290,7 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   // One request can hold several actions. A rule that has no such request before it meets the next one.
   auto first = open_.end();
   if (!open_.empty()) first = std::ranges::find(open_, open_.back().connection, &Open::connection);
-  const bool is_aftermath = open_.empty() && unfinished_ && is_inside_write(state->rule.point);
+  const bool is_aftermath = open_.empty() && unfinished_ && is_inside_write(point_hash);
   const bool holds = action == FaultAction::hold || action == FaultAction::pause_client;
   const bool is_arrival =
       point_hash == "kafka.request.received"_point.hash || point_hash == "pulsar.command.received"_point.hash;
@@ -273,7 +298,7 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   const bool holds_response =
       point_hash == "kafka.request.answered"_point.hash || point_hash == "pulsar.command.answered"_point.hash;
   if (action == FaultAction::hold && !is_arrival && !holds_response) {
-    transcript_.faults.emplace(point_hash, action);
+    ++transcript_.faults[{point_hash, action}];
     keep_hold(rule, state->rule.point);
     if (is_aftermath && holds_.contains(rule) && !unfinished_->action->has_effect)
       unfinished_->action->held_by = holds_[rule];
@@ -281,7 +306,7 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   }
   // The order of the steps and `remove_client` express these.
   if (holds || action == FaultAction::kill_client || action == FaultAction::kill_client_after) return;
-  transcript_.faults.emplace(point_hash, action);
+  ++transcript_.faults[{point_hash, action}];
   const Detail detail =
       add_detail("The fault " + std::string(fault_action_name(action)) + " at " + state->rule.point);
   if (fault_action_name(action).starts_with("crash")) crash_ = detail;
@@ -308,8 +333,8 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   }
   if (!struck) return;
   // One write passes some points several times.
-  if (cause != nullptr && cause->passes.contains(rule) && state->hits == 1 &&
-      is_inside_write(state->rule.point) && state->passes > cause->passes.at(rule) + 1)
+  if (cause != nullptr && cause->passes.contains(rule) && state->hits == 1 && is_inside_write(point_hash) &&
+      state->passes > cause->passes.at(rule) + 1)
     hit->call["skip"] = state->passes - cause->passes.at(rule) - 1;
   hit->begin_ns = hit->end_ns = (*struck)->begin_ns;
   transcript_.actions.splice(*struck, transcript_.actions, hit);
@@ -341,7 +366,8 @@ void Draft::on_call(std::string_view request) {
   Action action{.call = *call};
   if (call->contains("transaction")) action.needs = add_detail("The command " + word);
   const std::string* const own_topic = simulated_.clients().topic_of(text_at(*call, "client"));
-  const std::string topic = own_topic != nullptr ? *own_topic : text_at(*call, "topic");
+  const std::string topic =
+      own_topic != nullptr ? *own_topic : cluster::resolve_topic(cluster(), text_at(*call, "topic"));
   action.records = word == "send" ? records_of_send(*call, topic) : records_in(*call, topic);
   executing_ = add(std::move(action));
 }
@@ -386,7 +412,8 @@ void Draft::take_response(ActionRef command, const json::object& response) {
 
 void Draft::settle_sends() {
   std::map<Record::Content, std::int64_t> unclaimed;
-  for (const Record& record : transcript_.stored) ++unclaimed[record.content()];
+  for (const Record& record : transcript_.stored)
+    unclaimed[record.content()] += is_restored(record.place, record.offset) ? 0 : 1;
   const auto claim = [&unclaimed](const Action& send) {
     for (const Record& record : send.records) --unclaimed[record.content()];
   };
@@ -443,8 +470,10 @@ void Draft::finish() {
   expand_loads(actions, std::ssize(cluster().broker_ids()));
   // The end of the run takes all clients with it.
   actions.remove_if([this](const Action& action) {
-    return action.begin_ns == transcript_.end_ns && transcript_.violation.empty() &&
-           (action.kind == Action::Kind::disconnect || text_at(action.call, "do").starts_with("remove_"));
+    if (action.begin_ns != transcript_.end_ns || !transcript_.violation.empty()) return false;
+    if (action.kind != Action::Kind::disconnect) return text_at(action.call, "do").starts_with("remove_");
+    transcript_.last_disconnections.push_back(action);
+    return true;
   });
   // A member that commits after it has left was thrown out by its own library, as after max.poll.interval.ms.
   std::map<std::size_t, Action*> departures;

@@ -25,6 +25,9 @@ class Draft {
   void note(const std::string& sentence) { transcript_.notes.insert(sentence); }
   void see_http_client() { has_http_clients_ = true; }
   void see_consumer_schema();
+  bool has_restarted() const { return !restored_ends_.empty(); }
+  // Whether the record at that offset is from before the restart of `serve --data`.
+  bool is_restored(const Place& place, std::int64_t offset);
 
   std::size_t add_client(Client client);
   Client& client(std::size_t index) { return transcript_.clients[index]; }
@@ -50,6 +53,7 @@ class Draft {
   // Returns nothing if the connection has no such request.
   std::optional<ActionRef> end_request(ConnectionId connection);
 
+  void on_restored(const Place& place, std::int64_t end_offset);
   void on_call(std::string_view request);
   void on_response(std::string_view response);
   void on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
@@ -90,6 +94,7 @@ class Draft {
   std::map<RuleId, ActionRef> rules_;
   std::optional<Detail> crash_;     // The latest hit of a rule that kills a process.
   std::map<RuleId, Detail> holds_;  // The rules that have held a step of the cluster.
+  std::map<std::pair<Uuid, std::int32_t>, std::int64_t> restored_ends_;
   std::set<std::string> commands_;
   controller::ImagePtr image_;
   std::set<std::string> topics_;

@@ -3,10 +3,10 @@
 #include <array>
 
 #include "harness/convert/draft.h"
+#include "harness/convert/survivors.h"
 #include "sim/clients/kafka_consumer.h"
 #include "sim/clients/kafka_producer.h"
 #include "sim/formats/records/record_batch.h"
-#include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/api.h"
@@ -68,11 +68,12 @@ bool has_produce_that_adds(const controller::MetadataImage& image) {
 
 class KafkaClients final : public kafka::RequestWatcher {
  public:
-  explicit KafkaClients(Draft& draft) : draft_(draft) {}
+  explicit KafkaClients(Draft& draft) : draft_(draft), survivors_(draft) {}
 
   void on_request(const SeenRequest& seen, const schema::AnyMessage& body) override {
     if (!draft_.is_real(seen.connection)) return;
     Request& request = requests_[seen.connection] = {};
+    if (survivors_.take_request(seen, body)) return;
     if (const auto* produce = body.get<kafka::ProduceRequest>()) {
       begin_sends(seen, *produce);
     } else if (const auto* init = body.get<kafka::InitProducerIdRequest>()) {
@@ -114,6 +115,7 @@ class KafkaClients final : public kafka::RequestWatcher {
   }
 
   void on_result(const SeenRequest& seen, const schema::AnyMessage& body) override {
+    survivors_.on_result(seen, body);
     if (requests_.contains(seen.connection)) settle(seen, body);
   }
 
@@ -168,6 +170,12 @@ class KafkaClients final : public kafka::RequestWatcher {
       }
     }
   }
+  // The retry of a batch that was stored before a restart adds nothing.
+  void end_send(const SeenRequest& seen, const Place& place, ErrorCode code, std::int64_t offset) {
+    if (code != ErrorCode::kNone || !draft_.is_restored(place, offset)) return end(seen, place, code);
+    while (const auto open = requests_[seen.connection].actions.extract(place))
+      draft_.refuse(open.mapped(), "");
+  }
   template <class Response>
   void end_commits(const SeenRequest& seen, const Response& response) {
     for (const auto& topic : response.topics) {
@@ -181,7 +189,7 @@ class KafkaClients final : public kafka::RequestWatcher {
     } else if (const auto* produce = body.get<kafka::ProduceResponse>()) {
       for (const auto& topic : produce->responses) {
         for (const auto& one : topic.partition_responses)
-          end(seen, {name_of(topic.name, topic.topic_id), one.index}, one.error_code);
+          end_send(seen, {name_of(topic.name, topic.topic_id), one.index}, one.error_code, one.base_offset);
       }
     } else if (const auto* init = body.get<kafka::InitProducerIdResponse>()) {
       start_producer(seen, *init);
@@ -292,6 +300,7 @@ class KafkaClients final : public kafka::RequestWatcher {
   // A member keeps its id when it connects again, and its connection when it gets a new id.
   std::size_t consumer_of(const SeenRequest& seen, const std::string& member_id,
                           const char* kind = "kafka_consumer") {
+    survivors_.see_member(seen.group, member_id);
     const auto by_id = members_.find(member_id);
     const auto [known, is_new] = coordinated_.try_emplace({seen.connection, seen.group});
     if (by_id != members_.end()) {
@@ -403,7 +412,8 @@ class KafkaClients final : public kafka::RequestWatcher {
       // A batch that a consumer gets is stored, even if its producer never learns that.
       const auto sent =
           attempts_.find({{header.producer_id, header.producer_epoch}, place, header.base_sequence});
-      if (sent != attempts_.end()) sent->second->has_effect = true;
+      if (sent != attempts_.end() && !draft_.is_restored(place, header.base_offset))
+        sent->second->has_effect = true;
       const auto covers = [&header](const auto& one) {
         return one.producer_id == header.producer_id && one.first_offset <= header.last_offset();
       };
@@ -476,10 +486,7 @@ class KafkaClients final : public kafka::RequestWatcher {
   void repeat_administration(const SeenRequest& seen, const schema::AnyMessage& body) {
     const std::string api(kafka::find_api(seen.api_key)->name);
     if (std::ranges::count(kRepeatedApis, api) > 0) {
-      json::object call{
-          {"do", "request"}, {"api", api}, {"version", seen.api_version}, {"broker", seen.broker}};
-      call["body"] = schema::to_text(body.table(), body.object(), seen.api_version);
-      draft_.add({.client = anonymous({seen.client_id, "kafka_admin"}), .call = std::move(call)});
+      draft_.add({.client = anonymous({seen.client_id, "kafka_admin"}), .call = raw_request(seen, body)});
       return;
     }
     // The draft learns of topics from the metadata.
@@ -489,6 +496,7 @@ class KafkaClients final : public kafka::RequestWatcher {
   }
 
   Draft& draft_;
+  Survivors survivors_;
   std::map<ConnectionId, Request> requests_;
   std::map<ProducerEpoch, std::size_t> producers_;
   std::map<std::string, std::size_t> anonymous_;

@@ -20,7 +20,7 @@ class RunTroubles final : public TraceObserver {
 
   void on_record(const TraceRecord& record) override {
     if (record.label->hash == ("fault.hit"_label).hash())
-      faults_.emplace(record.b, static_cast<FaultAction>(record.c));
+      ++faults_[{record.b, static_cast<FaultAction>(record.c)}];
     if (record.label->hash != ("cluster.command"_label).hash() || record.a != hash_text("reset")) return;
     collect();
     timeline_.forget_troubles();

@@ -66,8 +66,8 @@ void erase_default_counts(json::object& call) {
 
 class StepWriter {
  public:
-  StepWriter(const Transcript& transcript, const std::set<Detail>& left_out)
-      : transcript_(transcript), out_{.notes = transcript.notes, .left_out = left_out} {
+  StepWriter(const Transcript& transcript, const std::set<Detail>& left_out, Timing timing)
+      : transcript_(transcript), timing_(timing), out_{.notes = transcript.notes, .left_out = left_out} {
     out_.scenario.cluster = transcript.cluster;
     for (const Action& action : transcript.actions) {
       if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit)
@@ -109,6 +109,9 @@ class StepWriter {
     if (transcript_.has_real_clients && transcript_.cluster.contains("real_delays") && written_ns_)
       now_ns_ = std::max(now_ns_, *written_ns_ + kSecond_ns);
     wait();
+    if (timing_ == Timing::exact) {
+      for (const Action& action : transcript_.last_disconnections) write(action);
+    }
     expect_final_state();
     for (Step& step : steps()) fit_to_schema(step.call, *scenario::message_type("Step"), out_.notes);
     return std::move(out_);
@@ -141,7 +144,8 @@ class StepWriter {
   void wait() {
     const DurationNs gap_ns = now_ns_ - written_ns_.value_or(now_ns_);
     written_ns_ = std::max(now_ns_, written_ns_.value_or(0));
-    const bool is_exact = std::exchange(is_cluster_busy_, false) || !transcript_.has_real_clients;
+    const bool is_exact =
+        std::exchange(is_cluster_busy_, false) || !transcript_.has_real_clients || timing_ == Timing::exact;
     if (gap_ns >= (is_exact ? kMillisecond_ns : kSecond_ns))
       steps().emplace_back().call = {{"do", "advance"}, {"ms", to_ms(gap_ns)}};
   }
@@ -502,6 +506,7 @@ class StepWriter {
   }
 
   const Transcript& transcript_;
+  Timing timing_;
   Conversion out_;
   TimeNs now_ns_ = 0;
   std::optional<TimeNs> written_ns_;  // The steps so far reach this time of the recording.
@@ -521,8 +526,8 @@ class StepWriter {
 
 }  // namespace
 
-Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& left_out) {
-  return StepWriter(transcript, left_out).write();
+Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& left_out, Timing timing) {
+  return StepWriter(transcript, left_out, timing).write();
 }
 
 }  // namespace wt::harness::convert

@@ -22,10 +22,14 @@ namespace {
 class DraftObserver final : public TraceObserver {
  public:
   DraftObserver(Draft& draft, HttpClients& http_clients) : draft_(draft), http_clients_(http_clients) {}
+  void on_text(std::uint64_t /*hash*/, std::string_view text) override { last_text_ = text; }
   void on_record(const TraceRecord& record) override {
     draft_.collect_responses(last_ns_);
     last_ns_ = record.time_ns;
     http_clients_.on_record(record);
+    if (record.label->hash == ("load.restored"_label).hash())
+      draft_.on_restored({last_text_, static_cast<std::int32_t>(record.b)},
+                         static_cast<std::int64_t>(record.c));
     if (record.label->name == std::string_view("fault.hit"))
       draft_.on_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
   }
@@ -34,6 +38,7 @@ class DraftObserver final : public TraceObserver {
   Draft& draft_;
   HttpClients& http_clients_;
   TimeNs last_ns_ = 0;
+  std::string last_text_;
 };
 
 // Only what differs from the defaults of a scenario is written.
@@ -151,9 +156,18 @@ void note_silent_consumers(Transcript& out) {
   }
   for (std::size_t index = 0; index < out.clients.size(); ++index) {
     const Client& client = out.clients[index];
-    if (client.options.contains("topics") && !active.contains(index))
-      out.notes.insert("A consumer with the client id " + client.name + " in the group " +
-                       text_at(client.options, "group") + " received nothing, and is left out.");
+    if (!client.options.contains("topics") || active.contains(index)) continue;
+    // A Fetch names no group, so this consumer's records may have been credited to a namesake.
+    const std::vector<std::string> topics = json_access::texts_at(client.options, "topics");
+    const bool is_in_doubt = std::ranges::any_of(out.actions, [&](const Action& action) {
+      return action.kind == Action::Kind::poll && out.clients[*action.client].name == client.name &&
+             out.clients[*action.client].kind == "kafka_consumer" &&
+             std::ranges::count(topics, action.place.first) > 0;
+    });
+    out.notes.insert(
+        "A consumer with the client id " + client.name + " in the group " + text_at(client.options, "group") +
+        (is_in_doubt ? " is left out, because its fetches cannot be told apart from others with that id."
+                     : " received nothing, and is left out."));
   }
 }
 

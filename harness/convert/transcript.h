@@ -96,15 +96,17 @@ inline bool is_rest_request(std::string_view command) {
   return command == "registry_request" || command == "pulsar_admin_request";
 }
 
-using FiredFaults = std::set<std::pair<std::uint64_t, FaultAction>>;  // Each has the hash of its point.
+// The number of hits, by the hash of the point and the action.
+using FiredFaults = std::map<std::pair<std::uint64_t, FaultAction>, std::int64_t>;
 
 struct Transcript {
   json::object cluster;
   std::vector<Client> clients;
   std::list<Action> actions;
-  std::vector<std::string> details;  // Each sentence says what a scenario without that detail lacks.
-  std::set<std::string> notes;       // Each sentence names something that no scenario can express.
-  FiredFaults faults;                // Those that need a rule, because no step expresses them.
+  std::vector<Action> last_disconnections;  // Those at the very end, which `actions` lacks.
+  std::vector<std::string> details;         // Each sentence says what a scenario without that detail lacks.
+  std::set<std::string> notes;              // Each sentence names something that no scenario can express.
+  FiredFaults faults;                       // Those that need a rule, because no step expresses them.
   std::optional<Detail> consumer_schemas;
   bool has_real_clients = false;
   std::string problem;  // It says why the recording is partial.

@@ -6,10 +6,11 @@ import sys
 import urllib.request
 
 import pulsar.schema
-from confluent_kafka import Producer
+from confluent_kafka import Consumer, Producer
 
 client = pulsar.Client(os.environ["PULSAR_SERVICE_URL"])
-kafka = Producer({"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "retry.backoff.ms": 1000})
+SERVERS = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+kafka = Producer({**SERVERS, "retry.backoff.ms": 1000})
 
 
 def call(path, /, **fields):
@@ -30,12 +31,51 @@ def crash_in_append():
     call("commands/add_rule", point="append.head.committed", topic="orders", action="crash", once=True)
 
 
-def longer_retry():
+def longer_retry(producer=kafka):
     crash_in_append()
-    kafka.produce("orders", "tea")
+    producer.produce("orders", "tea" * 100)
     call("rules/1/wait?hits=1&timeout_ms=60000")
-    kafka.produce("orders", "jam")
-    kafka.flush(60)
+    producer.produce("orders", "jam" * 100)
+    producer.flush(60)
+
+
+def compressed_retry():
+    longer_retry(Producer({**SERVERS, "retry.backoff.ms": 1000, "compression.type": "gzip"}))
+
+
+def join(group, topic):
+    consumer = Consumer({**SERVERS, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False})
+    consumer.subscribe([topic])
+    return consumer
+
+
+def aliased_reader():
+    write()
+    assert join("mail", "public.default.orders").poll(60).value()
+
+
+def readers_with_one_id():
+    """Both ask for their offsets before either fetches."""
+    call("commands/add_rule", point="kafka.request.received", api="ListOffsets", action="hold")
+    write()
+    consumers = [join(group, "orders") for group in ("mail", "audit")]
+    while call("rules/1")["holding"] < len(consumers):
+        for consumer in consumers:
+            consumer.poll(0.05)
+    call("commands/remove_rule", rule=1)
+    assert all(consumer.poll(60).value() for consumer in consumers)
+
+
+def idle_subscriber():
+    consumer, producer = client.subscribe("orders", "mail"), client.create_producer("orders")
+    for count in range(15):
+        producer.send(b"tea")
+        call("advance", ms=500)
+        if count == 7:
+            call("commands/move_leader", topic="orders")
+            while not call("topics/orders/subscriptions/mail")["consumers"]:
+                pass
+    return consumer
 
 
 def pulsar_retry():
@@ -87,6 +127,6 @@ def explicit_week():
     assert [len(call(f"topics/{topic}/records")["records"]) for topic in ("orders", "kept")] == [0, 1]
 
 
-globals()[sys.argv[1]]()
+kept = globals()[sys.argv[1]]()
 # A normal exit would wait for the threads of the clients.
 os._exit(0)

@@ -92,6 +92,21 @@ class Recordings(Conversions):
         self.wavetank("serve", "--record", "run.wtj", "--", sys.executable, "-c", script)
         self.assertIn('create_topic { name: "ages" partitions: 4', self.convert("run.wtj"))
 
+    def test_counts_each_hit_of_a_fault(self):
+        # A scenario repeats only the registry's requests that change something.
+        script = """if True:
+            import json, os, sys, urllib.request as web
+            rule = {"point": "registry.request.received", "action": "delay", "delay_us": 1000}
+            web.urlopen(os.environ["WAVETANK_CONTROL"] + "/v1/commands/add_rule", json.dumps(rule).encode())
+            url = os.environ["SCHEMA_REGISTRY_URL"] + "/subjects/ages/versions"
+            web.urlopen(web.Request(url, json.dumps({"schema": '"int"'}).encode(),
+                                    {"Content-Type": "application/json"}))
+            for _ in range(int(sys.argv[1])):
+                web.urlopen(url)"""
+        for reads, code, verdict in (("0", 0, "and reproduces"), ("2", 3, "lacks 2 faults that fired")):
+            self.wavetank("serve", "--record", "run.wtj", "--", sys.executable, "-c", script, reads)
+            self.assertIn(verdict, self.wavetank("convert", "run.wtj", code=code).stderr)
+
     def record_load(self, *lines):
         lines = [{"type": "wavetank_dump", "format_version": 2}, *lines, {"type": "end"}]
         data = "".join(json.dumps(line, separators=(",", ":")) + "\n" for line in lines)
@@ -274,6 +289,11 @@ class FaultPoints(Conversions):
     def test_commit(self):
         self.check_kafka("transactional", "txn.", "append.", "broker.derived.")
 
+    def test_a_pattern_that_fires_after_the_response(self):
+        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", "--", client_python(), "-B",
+                      TESTS / "convert/fault_points.py", "broker.d*", "crash", "transactional")
+        self.assert_converted("broker.d*", "crash", ["tea"])
+
     def test_pulsar_commit(self):
         """Python's client has no transactions, so simulated ones are recorded."""
         for point, action in self.points("pulsar.txn."):
@@ -301,15 +321,17 @@ class FaultPoints(Conversions):
 
 
 class Diagnosed(Conversions):
-    def story_of(self, situation):
-        python = client_python("confluent-kafka[avro,json,protobuf]==2.16.1", "pulsar-client==3.13.0")
-        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", "--",
+    PACKAGES = ("confluent-kafka[avro,json,protobuf]==2.16.1", "pulsar-client==3.13.0")
+
+    def story_of(self, situation, *flags):
+        python = client_python(*self.PACKAGES)
+        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", *flags, "--",
                       python, "-B", TESTS / "convert/diagnosed.py", situation)
         story = self.wavetank("inspect", "--story", "run.wtj")
         return story.stdout + story.stderr
 
     def test_keeps_the_crash_behind_a_duplicate(self):
-        for situation in ("longer_retry", "pulsar_retry"):
+        for situation in ("longer_retry", "compressed_retry", "pulsar_retry"):
             with self.subTest(situation):
                 self.assertIn("stored a duplicate", self.story_of(situation))
                 self.assertIn('action: "crash"', self.convert("run.wtj"))
@@ -323,6 +345,32 @@ class Diagnosed(Conversions):
             with self.subTest(situation):
                 self.assertIn(text, self.story_of(situation))
                 self.assert_in_order(self.convert("run.wtj"), "not checked for this advice", text)
+
+    def test_does_not_call_a_reader_silent(self):
+        for situation, text in {"aliased_reader": 'group: "mail"', "readers_with_one_id": "told apart"}.items():
+            with self.subTest(situation):
+                self.story_of(situation)
+                scenario = self.convert("run.wtj")
+                self.assertNotIn("received nothing", scenario)
+                self.assertIn(text, scenario)
+
+    def test_keeps_the_short_pauses_that_a_diagnosis_needs(self):
+        # With this clock, the clients disconnect in the run's last instant.
+        self.assertIn("no progress", self.story_of("idle_subscriber", "--clock", "frozen"))
+        self.assert_in_order(self.convert("run.wtj"), "ms: 500", "move_leader", "remove_client")
+
+    def test_follows_clients_across_a_restart(self):
+        logs = {"plain": "tea tea", "idempotent": "tea", "equal_values": "tea tea", "pulsar": "tea tea jam",
+                "deduplicated": "tea jam", "classic": "tea jam egg jam", "consumer": "tea jam egg jam"}
+        for situation, log in logs.items():
+            with self.subTest(situation):
+                subprocess.run([client_python(*self.PACKAGES), "-B", TESTS / "convert/restarted.py",
+                                PROGRAMS / "wavetank", situation], cwd=self.folder, check=True, timeout=300,
+                               stdout=subprocess.DEVNULL)
+                diagnosis = self.wavetank("inspect", "--story", "run.wtj").stderr
+                self.assertEqual("duplicate at the offsets 0 and 1" in diagnosis, situation in ("plain", "pulsar"))
+                expected = self.convert("run.wtj").split("read_records")[1]
+                self.assertEqual(re.findall(r'value: "(.*?)"', expected), log.split())
 
     def test_explains_names(self):
         self.assertIn("namespace acme/shop does not exist", self.story_of("absent_namespace"))

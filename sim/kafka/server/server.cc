@@ -59,6 +59,14 @@ SeenRequest seen_at(TimeNs now, const RequestContext& context) {
   return seen;
 }
 
+// A watcher pairs a response with its request, so it must see both with resolved names.
+void show_to_watcher(const ByteStream& stream, const RequestContext& context, const Reply& reply) {
+  const Controls* const controls = context.service.controls();
+  if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer &&
+      reply.body && stream.open())
+    controls->watcher->on_answer(seen_at(context.process.now(), context), reply.body);
+}
+
 // API and version as one number, for the trace.
 std::int64_t call_of(std::int16_t api_key, Version version) {
   return (std::int64_t{api_key} << 16) | static_cast<std::uint16_t>(version);
@@ -377,6 +385,7 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
   if (admitted == Admission::wrong_state) {
     const Reply wrong = error_reply(context, ErrorCode::kIllegalSaslState);
     if (wrong.kind == Reply::Kind::answer) trace_outcome(context, wrong.body);
+    show_to_watcher(stream, context, wrong);
     if (wrong.kind == Reply::Kind::answer) send(stream, context, wrong);
     co_return false;
   }
@@ -453,6 +462,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     if (const auto* produced = reply.body.get<ProduceResponse>())
       note_acknowledged(context, *produced, watched || process_.now() > began_ns);
   }
+  show_to_watcher(stream, context, reply);
   if (own_names != nullptr) own_names->restore(reply.body, context.version());
   const bool sent = reply.kind == Reply::Kind::none || send(stream, context, reply);
   co_return sent && !reply.last;
@@ -531,9 +541,6 @@ bool KafkaServer::send(ByteStream& stream, const RequestContext& context, const 
     return false;
   }
   process_.trace("kafka.answer"_label, context.connection.id, context.request.api->key, total_size(*bytes));
-  const Controls* controls = service_.controls();
-  if (controls != nullptr && controls->watcher != nullptr)
-    controls->watcher->on_answer(seen_at(process_.now(), context), reply.body);
   stream.write(std::move(*bytes));
   return true;
 }
