@@ -3777,43 +3777,6 @@ class Client {
 }  // namespace api
 }  // namespace v1
 }  // namespace wavetank
-
-WAVETANK_BIND_ONLY(wavetank::api::KafkaProducer,
-    &wavetank::api::KafkaProducer::idempotent,
-    &wavetank::api::KafkaProducer::acks,
-    &wavetank::api::KafkaProducer::transactional_id,
-    &wavetank::api::KafkaProducer::transaction_timeout_ms,
-    &wavetank::api::KafkaProducer::request_timeout_ms,
-    &wavetank::api::KafkaProducer::delivery_timeout_ms);
-WAVETANK_BIND_ONLY(wavetank::api::PulsarProducer,
-    &wavetank::api::PulsarProducer::topic,
-    &wavetank::api::PulsarProducer::access_mode,
-    &wavetank::api::PulsarProducer::send_timeout_ms,
-    &wavetank::api::PulsarProducer::operation_timeout_ms,
-    &wavetank::api::PulsarProducer::schema,
-    &wavetank::api::PulsarProducer::transaction_timeout_ms);
-WAVETANK_BIND_ONLY(wavetank::api::SendRequest,
-    &wavetank::api::SendRequest::client,
-    &wavetank::api::SendRequest::topic,
-    &wavetank::api::SendRequest::partition,
-    &wavetank::api::SendRequest::key,
-    &wavetank::api::SendRequest::value,
-    &wavetank::api::SendRequest::header_list,
-    &wavetank::api::SendRequest::base64);
-WAVETANK_BIND_ONLY(wavetank::api::LoadRequest,
-    &wavetank::api::LoadRequest::data,
-    &wavetank::api::LoadRequest::data_base64,
-    &wavetank::api::LoadRequest::more,
-    &wavetank::api::LoadRequest::transfer,
-    &wavetank::api::LoadRequest::shift_timestamps,
-    &wavetank::api::LoadRequest::replace);
-WAVETANK_BIND_ONLY(wavetank::api::DumpRequest,
-    &wavetank::api::DumpRequest::topics,
-    &wavetank::api::DumpRequest::shut_down,
-    &wavetank::api::DumpRequest::transfer);
-WAVETANK_BIND_ONLY(wavetank::api::BrokerState,
-    &wavetank::api::BrokerState::id,
-    &wavetank::api::BrokerState::status,
-    &wavetank::api::BrokerState::fenced,
-    &wavetank::api::BrokerState::address);
 // clang-format on
+
+#include "wavetank/compat/api.h"

@@ -18,19 +18,14 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <ostream>
 #include <string>
-#include <type_traits>
 #include <vector>
 
-#include "wavetank/bindings.h"
 #include "wavetank/cluster.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
-
-using v1::get;
 
 class RunImpl;
 class SharedProcesses;
@@ -290,8 +285,8 @@ struct WAVETANK_API Result {
   std::string report() const;
 };
 
-// First a run without a fault, and then the search of `wavetank explore`. Each class of the faults that a
-// Process and its requests can meet has a run. The function's own points, the APIs of its simulated clients
+// First a run without a fault, and then the search of `wavetank explore`. Each fault that a Process and its
+// requests can meet is tried at a few places. The function's own points, the APIs of its simulated clients
 // and the cluster's fault points follow, each with every action that makes sense there. Then come random
 // pairs.
 struct WAVETANK_API Campaign {
@@ -334,96 +329,22 @@ struct WAVETANK_API Campaign {
 WAVETANK_API std::function<void(Run&)> with_oracle(const Campaign& campaign,
                                                    const std::function<std::string(Run&)>& program);
 
-}  // namespace sim
-
-namespace detail {
-WAVETANK_API std::vector<sim::Fault> drawn_faults(const std::vector<sim::Fault>& candidates,
-                                                  std::uint64_t seed, int most);
-WAVETANK_API std::vector<std::vector<sim::Fault>> shrunk_faults(const std::vector<sim::Fault>& faults,
-                                                                const std::vector<sim::Fault>& candidates);
-WAVETANK_API std::string described(const sim::Fault& fault);
-WAVETANK_API std::string described(const sim::Record& record);
-WAVETANK_API std::string described(const sim::Failure& failure);
-}  // namespace detail
-
-// Argument-dependent lookup finds the functions below. They are templates, so that a program's own functions
-// of the same names take precedence.
-namespace sim {
-
 // These two are the generator of wavetank/rapidcheck.h, for any other property testing library.
 // Returns 1 to `most` of the candidates, or none without candidates. Those that programs survive least often
 // are the most likely. A fault may get any pass between the lowest and the highest that is listed for it.
 template <class = void>
-std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most) {
-  return detail::drawn_faults(candidates, seed, most);
-}
+std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most);
 // Returns the lists to try in place of a failing one, simplest first.
 template <class = void>
 std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
-                                              const std::vector<Fault>& candidates) {
-  return detail::shrunk_faults(faults, candidates);
-}
+                                              const std::vector<Fault>& candidates);
 
-// A fault is printed as the C++ code that Campaign::run_with accepts.
-template <class = void>
-std::string to_string(const Fault& fault) {
-  return detail::described(fault);
-}
-template <class = void>
-std::string to_string(const Record& record) {
-  return detail::described(record);
-}
-template <class = void>
-std::string to_string(const Failure& failure) {
-  return detail::described(failure);
-}
-template <class = void>
-std::string to_string(const Result& result) {
-  return result.report();
-}
-
-template <class Value>
-inline constexpr bool kPrintsItself = std::is_same_v<Value, Fault> || std::is_same_v<Value, Record> ||
-                                      std::is_same_v<Value, Failure> || std::is_same_v<Value, Result>;
-
-template <class Traits, class Value, std::enable_if_t<kPrintsItself<Value>, int> = 0>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Value& value) {
-  return out << sim::to_string(value);
-}
-template <class = void>
-bool operator==(const Fault& a, const Fault& b) {
-  return a.point == b.point && a.action == b.action && a.nth == b.nth && a.api == b.api &&
-         a.error == b.error && a.delay_ms == b.delay_ms;
-}
-template <class = void>
-bool operator!=(const Fault& a, const Fault& b) {
-  return !(a == b);
-}
-// Like TopicRecords, records are equal if their keys, values and headers are.
-template <class = void>
-bool operator==(const Record& a, const Record& b) {
-  return a.key == b.key && (a.has_key == b.has_key || !a.key.empty()) && a.value == b.value &&
-         a.has_value == b.has_value && a.headers == b.headers;
-}
-template <class = void>
-bool operator!=(const Record& a, const Record& b) {
-  return !(a == b);
-}
+// Fault, Record, Failure and Result have to_string() and operator<<. A fault is printed as the C++ code that
+// Campaign::run_with accepts. Fault and Record also have == and !=. Records are equal if their keys, values
+// and headers are.
 
 }  // namespace sim
 }  // namespace v1
 }  // namespace wavetank
 
-WAVETANK_BIND_ONLY(wavetank::sim::Campaign, &wavetank::sim::Campaign::cluster,
-                   &wavetank::sim::Campaign::passes, &wavetank::sim::Campaign::pairs,
-                   &wavetank::sim::Campaign::only, &wavetank::sim::Campaign::explain,
-                   &wavetank::sim::Campaign::recording_folder);
-WAVETANK_BIND_ONLY(wavetank::sim::Failure, &wavetank::sim::Failure::check, &wavetank::sim::Failure::what,
-                   &wavetank::sim::Failure::faults, &wavetank::sim::Failure::run,
-                   &wavetank::sim::Failure::times, &wavetank::sim::Failure::injected,
-                   &wavetank::sim::Failure::repeat, &wavetank::sim::Failure::timeline,
-                   &wavetank::sim::Failure::recording);
-WAVETANK_BIND_ONLY(wavetank::sim::PulsarProducerOptions, &wavetank::sim::PulsarProducerOptions::access_mode,
-                   &wavetank::sim::PulsarProducerOptions::transactional);
-WAVETANK_BIND_ONLY(wavetank::sim::Result, &wavetank::sim::Result::runs, &wavetank::sim::Result::failures,
-                   &wavetank::sim::Result::unreached);
+#include "wavetank/compat/campaign.h"

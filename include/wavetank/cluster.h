@@ -1,4 +1,4 @@
-// Wavetank: a whole Kafka cluster inside a test, with a clock and faults that the test owns.
+// Wavetank: a Kafka and Pulsar cluster inside a test, with a clock and faults that the test owns.
 //
 //   wavetank::Cluster tank;                                      // three brokers, listening on 127.0.0.1
 //   tank.create_topic("orders", {3});
@@ -26,6 +26,7 @@
 #include <utility>
 #include <vector>
 
+#include "wavetank/compat/cluster.h"
 #include "wavetank/printing.h"
 #include "wavetank/types.h"
 
@@ -35,60 +36,18 @@ inline namespace v1 {
 namespace detail {
 class ClusterImpl;
 class ViewImpl;
-
-template <class Text>
-using IfText = std::enable_if_t<std::is_convertible_v<const Text&, std::string_view>, int>;
-
-// The second argument of Cluster::write. It takes the place of overloads, which would keep a program from
-// passing &Cluster::write to std::async or std::bind.
-// NOLINTBEGIN(google-explicit-constructor): the conversions are its purpose.
-class RecordsToWrite {
- public:
-  RecordsToWrite() = default;
-  RecordsToWrite(std::initializer_list<TopicRecord> records) : records_(records) {}
-  RecordsToWrite(std::size_t count, const TopicRecord& record) : records_(count, record) {}
-  template <class Iterator, class = decltype(TopicRecord(*std::declval<Iterator>()))>
-  RecordsToWrite(Iterator first, Iterator last) : records_(first, last) {}
-  template <class List, std::enable_if_t<std::is_convertible_v<List, std::vector<TopicRecord>>, int> = 0>
-  RecordsToWrite(List&& records) {  // NOLINT(bugprone-forwarding-reference-overload): it is constrained.
-    std::vector<TopicRecord> converted = std::forward<List>(records);
-    records_.swap(converted);
-  }
-  template <class Record, std::enable_if_t<std::is_same_v<Record, TopicRecord>, int> = 0>
-  RecordsToWrite(const Record& record) : records_(1, record) {}
-  template <class Text, IfText<Text> = 0>
-  RecordsToWrite(const Text& value) {
-    add(value);
-  }
-  template <class Text, IfText<Text> = 0>
-  RecordsToWrite(std::initializer_list<Text> values) {
-    for (const Text& value : values) add(value);
-  }
-  template <class Text, IfText<Text> = 0>
-  RecordsToWrite(const std::vector<Text>& values) {
-    for (const Text& value : values) add(value);
-  }
-
-  std::vector<TopicRecord> take() { return std::move(records_); }
-
- private:
-  void add(std::string_view value) { records_.emplace_back().value.emplace(value); }
-
-  std::vector<TopicRecord> records_;
-};
-// NOLINTEND(google-explicit-constructor)
 }  // namespace detail
 
-// An armed fault rule. Copies are the same rule. Outlives neither rule nor cluster: then calls throw.
+// An armed fault rule. Copies are the same rule. Calls throw once the rule or its cluster is gone.
 class WAVETANK_API Rule {
  public:
   std::uint32_t id() const noexcept { return id_; }
   std::uint64_t hits() const;
-  std::uint64_t passes() const;  // sites that matched the filters, hit or not
+  std::uint64_t passes() const;  // How often the filters matched, whether or not the rule fired.
   std::uint64_t holding() const;
   // Hits until it is used up; nothing for a rule that always acts.
   std::optional<std::uint64_t> left() const;
-  // Lets go what hold() holds now, or of it the `count` that wait longest.
+  // Releases all requests that hold() is holding, or the oldest `count` of them.
   void release() const;
   void release(std::uint64_t count) const;
   // Disarms it, and releases what it holds. hits() and the waits throw Error{not_found} from then on.
@@ -108,15 +67,15 @@ class WAVETANK_API Rule {
 };
 
 // `tank.on("kafka.produce.appended").topic("orders").once().crash_leader()`: filters and counts first, in any
-// order; an action arms the rule. docs/embed/faults.md lists points and actions. A builder that is destroyed
-// without an action raises a warning.
+// order; an action arms the rule. docs/reference/rules.md lists points and actions. A builder that is
+// destroyed without an action raises a warning.
 class WAVETANK_API RuleBuilder {
  public:
   RuleBuilder(RuleBuilder&&) noexcept;
   RuleBuilder& operator=(RuleBuilder&&) noexcept;
   ~RuleBuilder();
 
-  // Whom it concerns.
+  // Filters, which must all match.
   RuleBuilder& topic(std::string_view name);
   RuleBuilder& partition(int number);
   RuleBuilder& client_id(std::string_view id);
@@ -128,7 +87,7 @@ class WAVETANK_API RuleBuilder {
   RuleBuilder& broker(int id);
   RuleBuilder& connection(std::uint64_t id);
 
-  // Which of the passes. Without any of these: every one.
+  // Counts. Without one, the rule fires whenever the filters match.
   RuleBuilder& once() { return times(1); }
   RuleBuilder& times(std::uint64_t count);
   RuleBuilder& skip(std::uint64_t count);
@@ -136,12 +95,12 @@ class WAVETANK_API RuleBuilder {
   RuleBuilder& every(std::uint64_t number);      // that one, twice that one, …
   RuleBuilder& probability(double probability);  // 0 … 1, decided by the seed
 
-  // Whatever happens happens so much later.
+  // Postpones the response, drop or close of the action by this delay.
   RuleBuilder& after(Duration delay);
   // With kill_client() and pause_client(), another instance of the client's process is started.
   RuleBuilder& restart();
 
-  // What happens.
+  // Actions.
   Rule observe();       // count
   Rule crash();         // kill the process that is there
   Rule crash_leader();  // kill the leader of the partition
@@ -265,19 +224,7 @@ class WAVETANK_API Cluster {
     return write_all(topic, records.take());
   }
 #else
-  std::vector<TopicRecord> write(const std::string& topic, std::vector<TopicRecord> records);
-#endif
-#if WAVETANK_COMPAT == 4
-  template <class Records, std::enable_if_t<!std::is_convertible_v<Records, std::vector<TopicRecord>> &&
-                                                std::is_convertible_v<Records, detail::RecordsToWrite>,
-                                            int> = 0>
-  std::vector<TopicRecord> write(const std::string& topic, Records&& records) {
-    return write_all(topic, detail::RecordsToWrite(std::forward<Records>(records)).take());
-  }
-  template <class Text, detail::IfText<Text> = 0>
-  std::vector<TopicRecord> write(const std::string& topic, std::initializer_list<Text> values) {
-    return write_all(topic, detail::RecordsToWrite(values).take());
-  }
+  WAVETANK_DETAIL_FORMER_WRITE
 #endif
   // Reads to the end, as a read_committed consumer does, one partition after the other. -1 means all.
   std::vector<TopicRecord> records(const std::string& topic, int partition = -1, std::int64_t from = 0) const;
@@ -328,13 +275,13 @@ class WAVETANK_API Cluster {
   // Ends the advance() of another thread, which throws Error{interrupted}; time stays where it is. False when
   // there is none.
   bool end_advance();
-  // Waits until the predicate holds at the end of a turn. False when the time is over: virtual time, or with
-  // a frozen clock the wall clock's; then the report says who waits for whom. What the predicate throws comes
-  // out here; calls of the cluster inside it throw would_deadlock: use the view.
+  // Waits until the predicate holds after an iteration of the event loop. Returns false at the timeout, which
+  // is virtual time, or wall time on a frozen clock; waiting_report() then says who waits for whom. The
+  // predicate's exceptions pass through. It must use the view, because the cluster throws would_deadlock.
   [[nodiscard]] bool wait_until(const std::function<bool(const View&)>& predicate,
                                 Duration timeout = std::chrono::seconds(5));
   std::string waiting_report() const;
-  // Drive::caller: one turn that waits at most so long.
+  // With Drive::caller, runs one iteration of the event loop, which waits for at most this time.
   void pump(Duration at_most = Duration::zero());
 
   // --- faults ---
@@ -351,12 +298,12 @@ class WAVETANK_API Cluster {
   int coordinator(std::string_view type, std::string_view key) const;
   // Another leader for every partition that can have one, of a topic or of all; how many moved.
   std::size_t move_leaders(const std::string& topic = {});
-  // Answers of a broker (-1: of all) come so much later; requests do not wait for each other.
+  // Delays the responses of a broker, or with -1 of all brokers. Requests do not wait for each other.
   void set_round_trip(int broker, Duration delay);
   // Clients lose their connections to the broker and get no new ones; nobody else notices.
   void close_port(int broker);
   void open_port(int broker);
-  // What ApiVersions tells and brokers take of an API; -1 and -1: nothing.
+  // Limits the versions of an API that brokers advertise and accept. -1 and -1 turn the API off.
   void set_api_versions(std::string_view api, int min, int max);
   void reset_api_versions();
   // From now on the last `limit` requests are listed; 0: no more.

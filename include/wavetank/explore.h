@@ -1,5 +1,6 @@
 // Finds the faults that a service with real clients does not survive, from inside a C++ test. It does what
-// `wavetank explore` does for a command, which docs/search/explore.md describes.
+// `wavetank explore` does in real time (docs/reference/real-time.md), so its runs do not repeat exactly. For
+// new tests, prefer wavetank/process.h.
 //
 //   const wavetank::ExploreResult result = wavetank::explore([](wavetank::Cluster& cluster) {
 //     cluster.create_topic("orders");
@@ -10,15 +11,10 @@
 
 #include <cstddef>
 #include <functional>
-#include <ostream>
 #include <string>
 #include <vector>
 
-#include "wavetank/bindings.h"
 #include "wavetank/cluster.h"
-#if WAVETANK_COMPAT == 4
-#include "wavetank/campaign.h"
-#endif
 
 namespace wavetank {
 inline namespace v1 {
@@ -60,23 +56,13 @@ struct ExploreResult {
   std::vector<ExploreFinding> findings{};
   std::string report{};  // It is the text that `wavetank explore` prints.
   // It is false when the service has survived no fault, a failure did not recur, or the report has another
-  // line `unsure`.
+  // line `inconclusive`.
   bool conclusive = true;
 
   bool ok() const { return findings.empty() && conclusive; }
 };
 
-// These are templates, so that a program's own operator takes precedence.
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                             const ExploreFinding& found) {
-  return out << (found.verdict + " under the fault '" + found.fault + "': " + found.message).c_str();
-}
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                             const ExploreResult& result) {
-  return out << result.report.c_str();
-}
+// ExploreFinding and ExploreResult have an operator<<.
 
 // Calls `test` up to six times without faults and then once for each fault, on the calling thread and with a
 // new cluster each time. The test fails by returning false or by throwing. Nothing can interrupt it, so it
@@ -94,10 +80,4 @@ WAVETANK_API std::string explore_run_dir();
 }  // namespace v1
 }  // namespace wavetank
 
-WAVETANK_BIND_ONLY(wavetank::ExploreOptions, &wavetank::ExploreOptions::cluster,
-                   &wavetank::ExploreOptions::print_progress, &wavetank::ExploreOptions::only,
-                   &wavetank::ExploreOptions::spare, &wavetank::ExploreOptions::target,
-                   &wavetank::ExploreOptions::allow, &wavetank::ExploreOptions::exactly_once,
-                   &wavetank::ExploreOptions::pairs, &wavetank::ExploreOptions::repeats,
-                   &wavetank::ExploreOptions::time, &wavetank::ExploreOptions::out,
-                   &wavetank::ExploreOptions::service, &wavetank::ExploreOptions::check);
+#include "wavetank/compat/explore.h"

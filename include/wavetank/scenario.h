@@ -6,7 +6,6 @@
 // wavetank/gtest.h and wavetank/catch2.h have WAVETANK_SCENARIOS("folder"), which makes a case of each file.
 #pragma once
 
-#include <ostream>
 #include <string>
 
 #include "wavetank/types.h"
@@ -14,6 +13,7 @@
 namespace wavetank {
 inline namespace v1 {
 
+// Its operator<< prints the report.
 struct ScenarioResult {
   std::string name{};
   std::string check{};      // It names what has failed, such as "history.lost".
@@ -24,13 +24,6 @@ struct ScenarioResult {
   [[nodiscard]] bool ok() const { return check.empty(); }
 };
 
-// It is a template, so that a program's own operator takes precedence.
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                             const ScenarioResult& result) {
-  return out << result.report.c_str();
-}
-
 // Starts `wavetank run`, because the library has no Protobuf runtime that could clash with the test's own.
 // The program is the one that WAVETANK_PROGRAM names, the one installed with the library, or the one on PATH.
 // Throws Error if the file or the program is missing, or if the file is no valid scenario.
@@ -38,3 +31,5 @@ std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& o
 
 }  // namespace v1
 }  // namespace wavetank
+
+#include "wavetank/compat/scenario.h"

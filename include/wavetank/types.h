@@ -18,7 +18,7 @@
 #endif
 
 // Where two releases contradict each other, -DWAVETANK_COMPAT=3 or 4 chooses the way of 0.3.0 or 0.4.0
-// (docs/reference/releases.md). All sources of a program need the same value.
+// (docs/reference/compat.md). All sources of a program need the same value.
 #ifndef WAVETANK_COMPAT
 #define WAVETANK_COMPAT 0
 #elif WAVETANK_COMPAT != 0 && WAVETANK_COMPAT != 3 && WAVETANK_COMPAT != 4
@@ -203,7 +203,8 @@ struct Options {
   WAVETANK_DETAIL_MEMBER_GET
 };
 
-// A record for Cluster::write, or from Cluster::records. Keys and values are any bytes.
+// A record for Cluster::write, or from Cluster::records. Keys and values are any bytes. With ==, records are
+// equal if their keys, values and headers are, wherever and whenever they were stored.
 struct TopicRecord {
   struct Header {
     std::string name{};                  // It is UTF-8.
@@ -255,21 +256,6 @@ struct TopicRecord {
   std::string value_error{};
   std::string key_error{};
 };
-
-namespace detail {
-WAVETANK_API bool has_same_content(const TopicRecord& one, const TopicRecord& other);
-}  // namespace detail
-
-// Records are equal if their keys, values and headers are, wherever and whenever they were stored. The
-// operators are templates, so that a program's own take precedence.
-template <class = void>
-bool operator==(const TopicRecord& one, const TopicRecord& other) {
-  return detail::has_same_content(one, other);
-}
-template <class = void>
-bool operator!=(const TopicRecord& one, const TopicRecord& other) {
-  return !detail::has_same_content(one, other);
-}
 
 // A partition as its leader has it; offsets are -1 while nobody leads.
 struct Partition {
@@ -433,25 +419,4 @@ struct Replay {
 }  // namespace v1
 }  // namespace wavetank
 
-WAVETANK_BIND_ONLY(wavetank::TopicSpec, &wavetank::TopicSpec::partitions,
-                   &wavetank::TopicSpec::replication_factor, &wavetank::TopicSpec::configs);
-WAVETANK_BIND_ONLY(wavetank::Options, &wavetank::Options::seed, &wavetank::Options::brokers,
-                   &wavetank::Options::first_broker_id, &wavetank::Options::clock, &wavetank::Options::rate,
-                   &wavetank::Options::drive, &wavetank::Options::ports, &wavetank::Options::listen,
-                   &wavetank::Options::advertise, &wavetank::Options::recording,
-                   &wavetank::Options::security_protocol, &wavetank::Options::sasl_mechanisms,
-                   &wavetank::Options::sasl_users, &wavetank::Options::sasl_session_lifetime,
-                   &wavetank::Options::tls, &wavetank::Options::default_partitions,
-                   &wavetank::Options::default_replication_factor, &wavetank::Options::auto_create_topics,
-                   &wavetank::Options::log_kind, &wavetank::Options::single_replica, &wavetank::Options::ursa,
-                   &wavetank::Options::strict_entry_format, &wavetank::Options::kept_bytes,
-                   &wavetank::Options::crash_by_session, &wavetank::Options::real_delays,
-                   &wavetank::Options::profile, &wavetank::Options::features, &wavetank::Options::cluster_id,
-                   &wavetank::Options::advertise_only_implemented, &wavetank::Options::broker_configs,
-                   &wavetank::Options::topics, &wavetank::Options::timeline,
-                   &wavetank::Options::print_timeouts, &wavetank::Options::strict,
-                   &wavetank::Options::config_files, &wavetank::Options::storage_profile,
-                   &wavetank::Options::bookies, &wavetank::Options::write_quorum,
-                   &wavetank::Options::ack_quorum, &wavetank::Options::max_offload_lag_bytes,
-                   &wavetank::Options::start_stopped, &wavetank::Options::controllers,
-                   &wavetank::Options::load, &wavetank::Options::shift_timestamps);
+#include "wavetank/compat/types.h"

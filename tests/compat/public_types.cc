@@ -1,6 +1,7 @@
 // Compiled for its debug information, from which layout.py reads the layout of every public type. A test
 // checks that no public header is missing here.
 #include "wavetank/api_values.h"
+#include "wavetank/bindings.h"
 #include "wavetank/bound_members.h"
 #include "wavetank/campaign.h"
 #include "wavetank/cluster.h"
@@ -10,4 +11,5 @@
 #include "wavetank/process.h"
 #include "wavetank/rdkafka.h"
 #include "wavetank/scenario.h"
+#include "wavetank/types.h"
 #include "wavetank/wavetank.h"

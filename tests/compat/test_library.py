@@ -42,7 +42,7 @@ class Library(unittest.TestCase):
         folder = ROOT / "include" / "wavetank"
         texts = "".join((folder / name).read_text(encoding="utf-8") for name in included)
         included += re.findall(r'#include ["<]wavetank/(.*)[">]', texts)
-        included.append("api.h")  # Its structs are converted inside the header, and never reach the library.
+        included += ["api.h", "compat/api.h"]  # Their structs are converted in the header, and never reach the library.
         included.append("rapidcheck.h")  # It declares no type.
         included += ["catch2.h", "gtest.h"]  # Their listeners are compiled into the user's program alone.
         self.assertEqual({str(header.relative_to(folder)) for header in folder.rglob("*.h")} - set(included), set())

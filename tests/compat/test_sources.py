@@ -59,7 +59,7 @@ class Sources(unittest.TestCase):
         self.assertGreater(len(checks), 100)
         with tempfile.TemporaryDirectory() as folder:
             done = compile_source("#include <cassert>\nint main() {\n" + "\n".join(checks) + "}", "-o", f"{folder}/a")
-            self.assertEqual([], re.findall(r".*error.*", done.stderr), "See WAVETANK_BIND_ONLY in bindings.h.")
+            self.assertEqual([], re.findall(r".*error.*", done.stderr), "See WAVETANK_BIND_ONLY in wavetank/compat/.")
             subprocess.run([f"{folder}/a"], check=True)
 
     def test_each_release_has_its_way_where_they_differ(self):

@@ -41,7 +41,17 @@ TAIL = """
 }  // namespace api
 }  // namespace v1
 }  // namespace wavetank
+// clang-format on
+
+#include "wavetank/compat/api.h"
 """
+
+COMPAT_HEAD = f"""// {NOTICE}
+//
+// The part of wavetank/api.h that keeps programs of earlier releases compiling. Only that header includes it.
+#pragma once
+
+// clang-format off"""
 
 
 def _type_name(value: Type, optional: bool = False) -> str:
@@ -82,5 +92,9 @@ def _binding(struct: Struct) -> str:
 def render(api: Api) -> str:
     types = [line for struct in api.requests + api.responses for line in _struct(struct)]
     methods = [line for command in api.commands for line in _method(command)]
+    return "\n".join([HEAD, *types, CLIENT, *methods, TAIL])
+
+
+def render_compat(api: Api) -> str:
     bindings = [_binding(struct) for struct in api.requests + api.responses if struct.name in RELEASED_MEMBERS]
-    return "\n".join([HEAD, *types, CLIENT, *methods, TAIL, *bindings, "// clang-format on", ""])
+    return "\n".join([COMPAT_HEAD, *bindings, "// clang-format on", ""])
