@@ -87,7 +87,6 @@ constexpr const char* kServeExamples =
     "  wavetank serve --port 9092 --data dev.jsonl\n"
     "  wavetank serve --resume run.wtj --until 12.5s\n"
     "  wavetank serve --topic orders -- pytest tests/\n"
-    "  wavetank serve --skip-idle -- pytest tests/\n"
     "\n"
     "Once clients can connect, the first line on standard output is a JSON object with all addresses.\n"
     "SIGTERM and SIGINT stop the cluster and complete the recording.\n"
@@ -336,10 +335,12 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
          "Start the clock at this date, such as 2026-05-01T12:00:00Z, instead of the present")
       ->option_text("DATE")
       ->check([](const std::string& text) { return std::string(message_of(parse_date(text).status())); });
-  add_skip_options(app, flags.skip);
   app.add_flag("--crash-by-session", flags.crash_by_session,
                "Detect a crashed broker when its session expires, instead of at once");
   app.add_flag("--real-delays", flags.real_delays, "Add realistic latency between brokers and services");
+
+  app.option_defaults()->group(kOlderFeatures);
+  add_skip_options(app, flags.skip);
 
   app.option_defaults()->group("Recording and output");
   auto* record = add_value(app, "--record", "FILE", flags.record, "Record the run to this file");
@@ -542,6 +543,7 @@ void add_other_commands(CLI::App& app, Arguments& out) {
   app.add_subcommand("test", kTestSummary);
   app.add_subcommand("explore", "Find the faults that your service does not survive");
   add_clock_command(app, out.clock);
+  app.get_subcommand("clock")->group(kOlderFeatures);
   add_dump_command(app, out.dump);
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");

@@ -11,6 +11,9 @@
 
 namespace wt::harness::cli {
 
+// The options and commands of this group come last, after the examples.
+inline constexpr const char* kOlderFeatures = "Older features, which are maintained but not extended";
+
 class HelpFormatter final : public CLI::FormatterBase {
  public:
   std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode /*mode*/) const override {
@@ -21,9 +24,15 @@ class HelpFormatter final : public CLI::FormatterBase {
       if (!option->get_group().empty()) arguments += row(option->get_name(true), description_of(*option));
     }
     std::string sections = section("Arguments", arguments);
+    std::string older;
     for (const std::string& group : app->get_groups()) {
       const auto is_member = [&group](const CLI::Option* option) { return option->get_group() == group; };
-      sections += section(group == "OPTIONS" ? "Options" : group, option_rows(app->get_options(is_member)));
+      const std::string rows = option_rows(app->get_options(is_member));
+      if (group == kOlderFeatures) {
+        older += rows;
+      } else {
+        sections += section(group == "OPTIONS" ? "Options" : group, rows);
+      }
     }
     std::string commands;
     for (const CLI::App* part : app->get_subcommands({})) {
@@ -31,12 +40,14 @@ class HelpFormatter final : public CLI::FormatterBase {
       if (part->get_name().empty()) {  // An option group is a subcommand without a name.
         sections += section(part->get_group(), option_rows(part->get_options(is_own)));
       } else {
-        commands += row(part->get_name(), part->get_description());
+        (part->get_group() == kOlderFeatures ? older : commands) +=
+            row(part->get_name(), part->get_description());
       }
     }
     if (!commands.empty()) usage += " COMMAND";
     return wrapped(app->get_description(), kColumns) + "\n" + usage + "\n" + sections +
-           section("Subcommands", commands) + "\n" + app->get_footer() + "\n";
+           section("Subcommands", commands) + "\n" + app->get_footer() + "\n" +
+           section(kOlderFeatures, older);
   }
 
  private:

@@ -375,7 +375,7 @@ std::string describe_untried_paths(const Catalogue& catalogue) {
   std::multiset<std::string> untried;
   for (const Group& group : groups_of(catalogue)) classes_of(group, catalogue, untried);
   if (untried.empty()) return "";
-  return absl::StrCat("A step gets classes for at most ", kMostPaths,
+  return absl::StrCat("A step gets faults on at most ", kMostPaths,
                       " further paths or repetitions, which leaves out ",
                       counted(std::ssize(untried), "fault"), ", such as '", *untried.begin(), "'.");
 }

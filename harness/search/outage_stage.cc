@@ -149,7 +149,7 @@ class OutagePlanner {
   std::optional<Survey> survey(Trial trial) {
     if (settings_.is_interrupted() || settings_.is_time_over()) {
       if (!std::exchange(is_cut_short_, true))
-        state_.summary.unseen.emplace_back("The time was over before all faults of a recovery were known.");
+        state_.summary.unseen.emplace_back("The time was over before all faults of a recovery were listed.");
       return std::nullopt;
     }
     return play_survey(player_, survey_script(std::move(trial), settings_, baseline_, ++state_.last_run),

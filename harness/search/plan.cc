@@ -163,8 +163,8 @@ std::string Plan::describe_classes() const {
     return trial.faults.size() == 1 || !trial.faults[0].has_rule();
   };
   const std::ptrdiff_t classes = std::ssize(classes_) + std::ssize(outages_);
-  return absl::StrCat(classes, " classes stand for ", classes + std::ranges::count_if(others_, is_single),
-                      " occurrences of their faults.");
+  return absl::StrCat("The search picks its faults from ",
+                      classes + std::ranges::count_if(others_, is_single), " candidates.");
 }
 
 // The other occurrences and the pairs, the classes under other seeds, and random lists take turns.

@@ -111,8 +111,8 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
       indented("Repeat:   " + only_option(example, summary) +
                (example.input.empty() ? "" : " --load " + shell_quoted(example.input)));
   if (!verdict.known_defect.empty()) {
-    return labelled("known", name + ": A defect of the client library is the cause. " + verdict.sentence) +
-           indented("This is a known defect: " + verdict.known_defect + ".") + repeat;
+    return labelled("client", name + ": A defect of the client library is the cause. " + verdict.sentence) +
+           indented("This is a documented defect: " + verdict.known_defect + ".") + repeat;
   }
   std::string text = (summary.virtual_time ? headline(label, verdict) : labelled(label, verdict.sentence)) +
                      finding_evidence(finding, summary);
@@ -175,11 +175,11 @@ std::string notes_text(const Summary& summary, bool of_survivals) {
   for (const auto& [first, count] : std::span(notes).first(std::min(notes.size(), kMostNotes))) {
     const Verdict& verdict = first->verdict;
     text += verdict.known_defect.empty()
-                ? labelled(of_survivals ? "note" : "unknown",
+                ? labelled(of_survivals ? "note" : "unjudged",
                            oracle::verdict_name(verdict.kind) + ": " + verdict.sentence)
-                : labelled("known", (verdict.topic.empty() ? "The client library has stopped its work."
-                                                           : verdict.sentence) +
-                                        " This is a known defect: " + verdict.known_defect + ".");
+                : labelled("client", (verdict.topic.empty() ? "The client library has stopped its work."
+                                                            : verdict.sentence) +
+                                         " This is a documented defect: " + verdict.known_defect + ".");
     const std::string example =
         summary.command.empty() ? shell_quoted(first->fault) : only_option(*first, summary);
     text += indented(counted(count, "fault") + ", such as " + example +
@@ -238,23 +238,23 @@ std::string folded_remarks(const Summary& summary) {
   }
   if (!defects.empty())
     text += labelled(
-        "known", "The service is not blamed for its client library: " + absl::StrJoin(defects, "; ") + ".");
+        "client", "The service is not blamed for its client library: " + absl::StrJoin(defects, "; ") + ".");
   if (untried_count(summary) > 0 && !summary.unseen.empty())
-    text += labelled("unseen", summary.unseen.back());
+    text += labelled("untested", summary.unseen.back());
   for (const std::string& line : std::span(summary.classes).subspan(1)) {
-    if (line != kLeftOutPairs) text += labelled("classes", line);
+    if (line != kLeftOutPairs) text += labelled("coverage", line);
   }
   return text +
-         labelled("untested",
-                  "--list names " + counted(std::ssize(summary.absent), "group") + " of absent faults and " +
-                      counted(std::ssize(summary.unseen), "unseen situation") + ". --json has every run.");
+         labelled("untested", "--list names " + counted(std::ssize(summary.absent), "group") +
+                                  " of faults and " + counted(std::ssize(summary.unseen), "situation") +
+                                  " that no run covers. --json has every run.");
 }
 
 }  // namespace
 
 std::string classes_text(const Summary& summary) {
   std::string text;
-  for (const std::string& line : summary.classes) text += labelled("classes", line);
+  for (const std::string& line : summary.classes) text += labelled("coverage", line);
   return text;
 }
 
@@ -271,16 +271,11 @@ std::string last_line(const Summary& summary) {
     not_restarted,
     unchecked
   };
-  constexpr std::array kWords = {"passed",
-                                 "with a note",
-                                 "failed",
-                                 "failed without recurring",
-                                 "failed as before",
-                                 "met a known client defect",
-                                 "unexplained",
-                                 "timed out",
-                                 "could not restart the service",
-                                 "checked nothing"};
+  // Beside the findings of --known, that word would have two meanings.
+  const char* const met_defect = summary.known.empty() ? "met a known client defect" : "met a client defect";
+  const std::array words = {
+      "passed",   "with a note", "failed",    "failed without recurring",      "failed as before",
+      met_defect, "unexplained", "timed out", "could not restart the service", "checked nothing"};
   const auto column_of = [&summary](const Outcome& outcome) {
     const VerdictKind kind = outcome.verdict.kind;
     if (outcome.is_known) return known;
@@ -292,13 +287,13 @@ std::string last_line(const Summary& summary) {
     if (!oracle::is_failure(kind)) return unchecked;
     return counting_finding(summary, outcome) == nullptr ? unconfirmed : failed;
   };
-  std::array<std::size_t, kWords.size()> tally{};
+  std::array<std::size_t, unchecked + 1> tally{};
   for (const Outcome& outcome : summary.outcomes) ++tally.at(column_of(outcome));
   const std::int64_t untried = untried_count(summary);
   std::string line = counted(std::ssize(summary.outcomes) + untried, "fault") + ": ";
   for (std::size_t column = 0; column < tally.size(); ++column) {
     if (column <= failed || tally.at(column) > 0)
-      line += std::to_string(tally.at(column)) + " " + kWords.at(column) + ", ";
+      line += std::to_string(tally.at(column)) + " " + words.at(column) + ", ";
   }
   const std::int64_t found = std::count_if(summary.findings.begin(), summary.findings.end(), counts);
   line += std::to_string(untried) + " left untried. " +
@@ -365,14 +360,14 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
 
 std::string remarks_text(const Summary& summary) {
   std::string text = notes_text(summary, true) + notes_text(summary, false);
-  for (const std::string& line : summary.absent) text += labelled("absent", line);
-  for (const std::string& line : summary.unseen) text += labelled("unseen", line);
+  for (const std::string& line : summary.absent) text += labelled("untested", line);
+  for (const std::string& line : summary.unseen) text += labelled("untested", line);
   return text;
 }
 
 std::string doubts_text(const Summary& summary) {
   std::string text;
-  for (const std::string& doubt : summary.doubts) text += "\n" + labelled_lines("unsure", doubt);
+  for (const std::string& doubt : summary.doubts) text += "\n" + labelled_lines("inconclusive", doubt);
   return text;
 }
 

@@ -49,7 +49,7 @@ def render_command_line(program: str) -> str:
         return subprocess.run([program, *command, "--help"], check=True, text=True, stdout=subprocess.PIPE).stdout
 
     overview = help_of()
-    commands = re.findall(r"^  (\w+) ", overview.partition("Subcommands:\n")[2].partition("\n\n")[0], re.MULTILINE)
+    commands = re.findall(r"^  (\w+)  ", overview, re.MULTILINE)
     return _page("Command line",
                  "This is the output of `--help`. [The program](../start/any-language.md) explains how to install it.",
                  [_section("wavetank", "text", overview),

@@ -28,21 +28,19 @@ constexpr const char* kExploreExamples =
     "  wavetank explore --virtual-time --load orders=orders.txt --service 'python3 billing.py'\n"
     "  wavetank explore --virtual-time --time 60 --service 'python3 billing.py' -- ./feed.sh\n"
     "  wavetank explore --virtual-time --service 'npm start' --test ./place_orders.sh\n"
-    "  wavetank explore -- pytest test_orders.py::test_billing\n"
-    "  wavetank explore --jobs 8 --time 120 --junit explore.xml -- go test -count=1 -run Ledger .\n"
-    "  wavetank explore --only 'kill before Produce invoices by billing #1' -- pytest test_orders.py\n"
-    "  wavetank explore --spare load-generator --target 'write:invoices' -- ./test.sh\n"
-    "  wavetank explore --service ./billing --check 'cat \"$WAVETANK_RUN_DIR/ledger\"' -- ./feed.sh\n"
+    "  wavetank explore --virtual-time --load orders.jsonl --service ./billing \\\n"
+    "      --check 'cat \"$WAVETANK_RUN_DIR/ledger\"' --known accepted.json --junit explore.xml\n"
+    "  wavetank explore --virtual-time --load orders.jsonl --service ./billing \\\n"
+    "      --only 'kill before Produce invoices by billing #1' --seed 1\n"
     "  wavetank explore --virtual-time --postgres --prepare 'psql -f schema.sql' --service 'npm start' \\\n"
     "      --load orders=orders.txt --check 'psql -Atc \"select item from orders\"'\n"
-    "  wavetank explore --shard 0/2 --json -- npm test > 0.json\n"
-    "  wavetank explore --known accepted.json -- npm test\n"
+    "  wavetank explore --virtual-time --load orders.jsonl --service ./billing --shard 0/2 --json > 0.json\n"
     "  wavetank explore --merge 0.json 1.json\n"
     "  wavetank explore --recording run.wtj\n"
     "\n"
-    "The command runs up to six times without faults. Then each fault is tried at a few places in the\n"
-    "input, such as the first and the last record. Every run has a new cluster. The command finds it in\n"
-    "KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL, or starts one with a Wavetank fixture.\n"
+    "The service runs up to six times without faults. Then each fault is tried at a few places in the\n"
+    "input, such as the first and the last record. Every run has a new cluster, whose addresses are in\n"
+    "KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL. A command after '--' can write the input.\n"
     "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
     "Exit codes:\n"
@@ -59,7 +57,11 @@ constexpr const char* kExploreExamples =
     "  10   No service was seen at work.\n"
     "  11   The result is inconclusive.\n"
     "  127  The command cannot be started.\n"
-    "  130  The search was interrupted.";
+    "  130  The search was interrupted.\n"
+    "\n"
+    "Without --virtual-time, the older search in real time repeats the command after '--' for each fault.\n"
+    "That command may start its own cluster with a fixture. Its runs do not repeat exactly:\n"
+    "  wavetank explore --jobs 8 -- pytest test_orders.py::test_billing";
 
 void take_shard(const std::string& text, ExploreArguments& out) {
   const std::size_t slash = text.find('/');
@@ -117,7 +119,7 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
   app.option_defaults()->group("Faults");
   auto* only = add_repeatable(app, "--only", out.settings.only, "FAULT",
                               "Try only the fault of this name. With --seed in virtual time, as in a Repeat "
-                              "line, its other classes follow if it passes.");
+                              "line, it is also tried at other places in the input if it passes.");
   app.add_flag("--pairs", out.settings.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
   app.add_flag("--every-occurrence", out.settings.every_occurrence,
@@ -247,7 +249,6 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
                  "Seed of the cluster, and in virtual time of the services' random numbers and threads")
       ->option_text("N")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 62));
-  add_skip_options(app, out.skip);
   app.add_option_function<std::string>(
          "--shard", [&out](const std::string& text) { take_shard(text, out); },
          "Try only shard I of N of the faults, such as 0/8 to 7/8")
@@ -297,12 +298,13 @@ void add_machine_options(CLI::App& app, ExploreArguments& out, CLI::Option* virt
 
 void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
   app.option_defaults()->group("Virtual time");
-  auto* flag =
-      app.add_flag("--virtual-time", out.virtual_time,
-                   "Run the command once, and then only the services, deterministically and without waiting")
-          ->needs("--service");
-  add_repeatable(app, "--load", out.load, "FILE",
-                 "Take the input from this file, and do not run the command.")
+  auto* flag = app.add_flag("--virtual-time", out.virtual_time,
+                            "Run the services under a simulated clock and scheduler, so that nothing waits "
+                            "and a finding repeats exactly")
+                   ->needs("--service");
+  add_repeatable(app, "--load", out.load, "[TOPIC=]FILE",
+                 "Take the input from this file, in a format of 'serve --load', instead of from a command "
+                 "after '--'. With TOPIC=, each line is one value.")
       ->needs(flag);
   add_repeatable(
       app, "--aim", out.settings.aimed, "SERVICE",
@@ -333,13 +335,13 @@ void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
          "Deliver the input in steps once the services are ready, as for a consumer that starts at the end")
       ->needs(flag);
   app.add_option("--course", out.settings.course,
-                 "Warn if the run of --only has another schedule than that of the Repeat line with this hash")
+                 "Warn if the run of --only has another schedule than an earlier run. The hash is that run's "
+                 "'course' in --json")
       ->option_text("HASH")
       ->check([](const std::string& text) {
         const bool is_hash =
             text.size() == 6 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
-        return is_hash ? ""
-                       : "'" + text + "' is not the hash of a Repeat line, which has six hexadecimal digits";
+        return is_hash ? "" : "'" + text + "' is not a 'course' of --json, which has six hexadecimal digits";
       })
       ->needs(flag, "--only");
   app.add_option("--debugger", out.settings.debugger,
@@ -380,10 +382,6 @@ void add_output_options(CLI::App& app, ExploreArguments& out) {
   app.add_option("--out", out.settings.out, "Folder for the recordings and pages of findings")
       ->option_text("FOLDER")
       ->capture_default_str();
-  app.add_option(
-         "--test-name", out.test_name,
-         "For framework plug-ins: use a folder of this name below --out, and end with the parent process")
-      ->option_text("NAME");
   app.add_option("--language", out.language,
                  "Language of the rules to paste: python, java, node, go, cpp or http. By default it is the "
                  "command's")
@@ -395,6 +393,15 @@ void add_output_options(CLI::App& app, ExploreArguments& out) {
       ->excludes("--list", "--recording");
 }
 
+void add_real_time_options(CLI::App& app, ExploreArguments& out) {
+  app.option_defaults()->group(kOlderFeatures);
+  add_skip_options(app, out.skip);
+  app.add_option(
+         "--test-name", out.test_name,
+         "For framework plug-ins: use a folder of this name below --out, and end with the parent process")
+      ->option_text("NAME");
+}
+
 void add_options(CLI::App& app, ExploreArguments& out, VerdictWords& promises) {
   add_fault_options(app, out);
   add_verdict_options(app, out, promises);
@@ -402,6 +409,7 @@ void add_options(CLI::App& app, ExploreArguments& out, VerdictWords& promises) {
   add_run_options(app, out);
   add_virtual_time_options(app, out);
   add_output_options(app, out);
+  add_real_time_options(app, out);
   for (const char* name :
        {"--jobs", "--seed", "--time", "--timeout", "--repeats", "--shard", "--out", "--language", "--junit"})
     app.get_option(name)->take_last();
@@ -445,7 +453,7 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
     app.parse(arguments);
   } catch (const CLI::CallForHelp&) {
     std::string help = app.help();
-    help.insert(help.find("[OPTIONS]") + std::string_view("[OPTIONS]").size(), " -- COMMAND");
+    help.insert(help.find("[OPTIONS]") + std::string_view("[OPTIONS]").size(), " [-- COMMAND]");
     return exit_with(0, std::move(help));
   } catch (const CLI::ExtrasError& error) {
     return wrong_usage(unknown_option_problem(app).value_or(std::string(error.what()) +

@@ -123,6 +123,7 @@ class Explore(unittest.TestCase):
         text = self.explore("--help", code=0).stdout
         self.assertIn("\nVerdicts:\n  --check COMMAND ", text)
         self.assertNotRegex(text, "TEXT|UINT|INT in|Excludes:")
+        self.assertLess(text.index("Exit codes:"), text.index("--skip-idle"))
 
     def test_suspects_a_skipped_test_only_when_the_command_passes(self):
         self.assertIn("skipped or cached", self.explore("--", "true", code=8).stderr)

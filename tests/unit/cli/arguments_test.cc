@@ -207,6 +207,16 @@ TEST_CASE("help groups the options and shows nothing of the parser") {
   CHECK(help.find("Number of brokers, from 1 to 64. Default: 3.") != std::string::npos);
 }
 
+TEST_CASE("help names the older features only after the examples") {
+  for (const auto& [help, name] :
+       {std::pair(parse({"--help"}).out, "\n  clock "), {parse({"serve", "--help"}).out, "--skip-idle"}}) {
+    INFO(help);
+    REQUIRE(help.find(name) != std::string::npos);
+    CHECK(help.find("Examples:") < help.find("\nOlder features"));
+    CHECK(help.find("\nOlder features") < help.find(name));
+  }
+}
+
 TEST_CASE("--auto-create takes a value") {
   CHECK_FALSE(parse({"serve", "--auto-create=false"}).serve.session.cluster.auto_create_topics);
   CHECK(parse({"serve", "--auto-create=true"}).serve.session.cluster.auto_create_topics);

@@ -88,7 +88,7 @@ TEST_CASE("The command and a campaign try the same faults on a service, and repo
   CHECK(without_times(between(report, "LOST ", "    Repeat:")) ==
         without_times("LOST      " + failure.what + "\n" + failure.evidence));
   CHECK_THAT(report, Contains("Repeat:   --only '" + failure.injected.at(0).point + " #1' --seed 1\n"));
-  CHECK_THAT(result.summary, Contains(between(report, "classes   ", " --every")));
+  CHECK_THAT(result.summary, Contains(between(report, "coverage  ", " --every")));
   CHECK_THAT(result.summary, Contains(report.substr(report.rfind('\n', report.size() - 2))));
   const sim::Result again =
       sim::Campaign(greeting.campaign).run_with(greeting.judged("greeter.py"), failure.injected);

@@ -228,7 +228,13 @@ TEST_CASE("A client's known defect does not accuse the service, also in a result
   outcome.verdict.known_defect = "the client never fetches";
   Summary summary;
   summary.findings.push_back({outcome, {"fault"}, 0, 0, true});
-  CHECK_THAT(results_text(summary), Catch::StartsWith("\nknown     stuck: A defect of the client library"));
+  CHECK_THAT(results_text(summary), Catch::StartsWith("\nclient    stuck: A defect of the client library"));
+  summary.known = {"lost in invoices"};
+  summary.outcomes = {outcome};
+  summary.outcomes.back().verdict.kind = VerdictKind::not_judged;
+  const std::string text = results_text(summary);
+  CHECK_THAT(text, Catch::Contains("1 met a client defect") && Catch::Contains("\nknown     lost"));
+  CHECK(text.find("known") == text.rfind("known"));
 }
 
 TEST_CASE("A run that has shown nothing has its own count and is no pass") {
@@ -243,7 +249,7 @@ TEST_CASE("A run that has shown nothing has its own count and is no pass") {
   CHECK_FALSE(add(VerdictKind::not_judged));
   CHECK(add(VerdictKind::passed));
   CHECK_THAT(results_text(summary),
-             Catch::Contains("unknown   missed") && Catch::Contains("unknown   not-judged"));
+             Catch::Contains("unjudged  missed") && Catch::Contains("unjudged  not-judged"));
   CHECK_FALSE(add(VerdictKind::not_restarted));
   summary.outcomes.pop_back();
   CHECK_FALSE(add(VerdictKind::timed_out));
