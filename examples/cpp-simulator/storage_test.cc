@@ -97,7 +97,6 @@ static Program transfers(const std::vector<bool>& commits, unsigned crash_at) {
   };
 }
 
-// sample: atomic_transfers
 TEST_CASE("Any transactions stay atomic across a failover", "[campaign]") {
   const sim::Campaign campaign = small_campaign();
   const auto faults = sim::fault_lists(campaign.faults(transfers({true, false}, 1)));
@@ -108,4 +107,3 @@ TEST_CASE("Any transactions stay atomic across a failover", "[campaign]") {
     if (!result.ok()) RC_FAIL(result.report());
   }));
 }
-// end of sample

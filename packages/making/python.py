@@ -42,10 +42,10 @@ def check_failure(folder):
 def check_exploration(place, path):
     """The first exploration finds the loss that its page shows. All of its faults would take minutes."""
     folder = place.empty("exploration")
-    for section in ("A first search", "Fall back to real time"):
+    for page, section in (("search/explore.md", "A first search"), ("reference/real-time.md", "Search a test")):
         # Elsewhere than on x86-64, the first section only writes the service that the second one needs.
         can_run = section != "A first search" or place.architecture.name == "x86_64"
-        script = script_of(place.root / "docs/search/explore.md", section)
+        script = script_of(place.root / "docs" / page, section)
         output = run("bash", "-c", 'bash -c "$0"' if can_run else 'bash -c "$0"; true', script,
                      folder=folder, PATH=path,
                      WAVETANK_EXPLORE_OPTIONS="--repeats 0 --only 'kill before Produce invoices by billing #1'")

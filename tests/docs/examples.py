@@ -1,8 +1,8 @@
-"""Follows the tutorials, the guides to searches and the READMEs of examples/, with the packages in dist/.
+"""Follows the README, the tutorials, the guides and the READMEs of examples/, with the packages in dist/.
 
   examples.py [--all | [--whole] NAME...]
 
-Without names it follows the guides and those in C++ and Python. The searches of the guides and of the projects with a
+Without names it follows the pages and those in C++ and Python. The searches of the guides and of the projects with a
 database try a few faults, or all with --all or --whole. Each line that a page shows as output must really be printed.
 """
 import argparse
@@ -15,11 +15,13 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "packages"))
+import first_pages  # noqa: E402
 import guides  # noqa: E402
 from making.place import CannotBeHad, CheckFailed, Place  # noqa: E402
-from shown import not_printed  # noqa: E402
+from shown import require_printed  # noqa: E402
 
-QUICK = ("tutorial", "tutorial-python", "cpp-catch2", "cpp-gtest", "cpp-simulator", "python", "guides")
+PAGES = {"readme": first_pages.follow_readme, "overview": first_pages.follow_overview, "guides": guides.follow}
+QUICK = ("tutorial", "tutorial-python", "cpp-catch2", "cpp-gtest", "cpp-simulator", "python", *PAGES)
 ALL = (*QUICK, "java-spring", "node", "go")
 PRELUDES = {"python": "python3 -m venv .venv; . .venv/bin/activate\n"}
 FEW_FAULTS = {
@@ -35,8 +37,7 @@ def follow_example(name, place, is_whole):
     folder = shutil.copytree(ROOT / "examples" / name, place.scratch / name)
     options = {} if is_whole or name not in FEW_FAULTS else guides.only(*FEW_FAULTS[name])
     output = place.follow(page, folder, PRELUDES.get(name, ""), limit=3000, TMPDIR=place.empty("tmp"), **options)
-    if missing := not_printed((ROOT / page).read_text(), output):
-        raise CheckFailed(f"{output[-20000:]}\n{page} shows lines that were not printed: {missing}")
+    require_printed(page, (ROOT / page).read_text(), output)
 
 
 def follow(name, is_whole):
@@ -44,8 +45,8 @@ def follow(name, is_whole):
         place = Place(argparse.Namespace(arch=platform.machine(), program=None, module=None, library=None,
                                          reference=None, sysroot=pathlib.Path("/"), scratch=pathlib.Path(scratch)))
         try:
-            if name == "guides":
-                guides.follow(place, is_whole)
+            if name in PAGES:
+                PAGES[name](place, is_whole)
             else:
                 follow_example(name, place, is_whole)
         except (CheckFailed, CannotBeHad) as failure:

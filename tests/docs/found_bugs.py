@@ -12,14 +12,13 @@ import shutil
 import sys
 import tempfile
 
-from shown import not_printed
-
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "packages"), str(ROOT / "examples/real-bugs")]
 from entries import GalleryError  # noqa: E402
 from installer import Installer  # noqa: E402
 from making.pages import script_of, section_of  # noqa: E402
 from making.place import CheckFailed, no_proxy, run  # noqa: E402
+from shown import require_printed  # noqa: E402
 
 PAGE = ROOT / "docs/search/found-bugs.md"
 # Each program has a section of the page, whose heading is its name and version.
@@ -42,8 +41,7 @@ def follow(name, build):
         folder = shutil.copytree(ROOT / "examples/real-bugs/programs", pathlib.Path(scratch, "programs"))
         output = run("bash", "-c", script_of(PAGE, heading), folder=folder, limit=1500, no_proxy=no_proxy(),
                      **variables)
-    if missing := not_printed(section_of(PAGE, heading), output):
-        raise CheckFailed(f"{output}\n{PAGE.name} shows lines that were not printed: {missing}")
+    require_printed(PAGE.name, section_of(PAGE, heading), output)
     return output
 
 

@@ -1,26 +1,24 @@
-"""The guides to searches, and the commands that the README shows. examples.py runs them."""
+"""The guides to searches. examples.py runs them."""
 import re
 import shlex
-import shutil
 import tarfile
 
 from making.pages import script_of, section_of
 from making.place import ROOT, CheckFailed, fetch, no_proxy, run
-from shown import TEXT, not_printed
+from shown import require_printed
 
 # In the order in which they need each other's files: a page, its section or all of it, and the fault behind the output
-# that it shows. The check of the Python package runs the search in real time of explore.md.
+# that it shows.
 GUIDES = (
     ("explore.md", "A first search", "kill after OffsetCommit orders by billing #1"),
     ("ci.md", "", "kill after OffsetCommit orders by billing #1"),
     ("systems.md", "Add PostgreSQL", "kill before Produce placed by shop #1"),
-    ("systems.md", "Add an HTTP front", "front.py: crash before response to POST /orders #1"),
+    ("systems.md", "Add an HTTP API", "web.py: crash before response to POST /orders #1"),
     ("systems.md", "Add another peer", "kill before OffsetCommit orders by cashier #1"),
     ("systems.md", "C++", None),
     ("promises.md", "", "kill before OffsetCommit signups by greeter #1"),
     ("first-finding.md", "", "kill after OffsetCommit orders by billing #1"),
 )
-ELSEWHERE = {("explore.md", "Fall back to real time")}
 
 
 def only(*faults):
@@ -31,7 +29,7 @@ def only(*faults):
 def require_every_section():
     for name in {name for name, section, _ in GUIDES if section}:
         page = ROOT / "docs/search" / name
-        listed = {section for other, section, *_ in (*GUIDES, *ELSEWHERE) if other == name}
+        listed = {section for other, section, _ in GUIDES if other == name}
         for heading in ["", *re.findall(r"^## (.+)$", page.read_text(), re.MULTILINE)]:
             if "```" in section_of(page, heading).partition("\n## ")[0] and heading not in listed:
                 raise CheckFailed(f"nothing runs the samples below '{heading}' in {name}; add them to GUIDES")
@@ -53,22 +51,10 @@ def follow(place, is_whole):
     require_every_section()
     folder = place.empty("guides")
     variables = install(place, folder)
-
-    def check(where, script, shown, fault):
-        output = run("bash", "-c", f". .venv/bin/activate\n{script}", folder=folder, limit=1500, **variables,
-                     **({} if is_whole or not fault else only(fault)))
-        if missing := not_printed(shown, output):
-            raise CheckFailed(f"{output[-20000:]}\n{where} shows lines that were not printed: {missing}")
-
     for name, section, fault in GUIDES:
         page = ROOT / "docs/search" / name
-        check(name, script_of(page, section), section_of(page, section), fault)
+        output = run("bash", "-c", f". .venv/bin/activate\n{script_of(page, section)}", folder=folder, limit=1500,
+                     **variables, **({} if is_whole or not fault else only(fault)))
+        require_printed(name, section_of(page, section), output)
     if "<failure" not in (folder / "explore.xml").read_text():
         raise CheckFailed("the JUnit report of ci.md has no failure")
-
-    for name in ("bridge.py", "orders.jsonl"):
-        shutil.copy(ROOT / "examples/tutorial-python" / name, folder)
-    # Each of these blocks is a command after a prompt, and its finding.
-    for block in TEXT.findall((ROOT / "README.md").read_text()):
-        command, finding = re.split(r"(?<!\\)\n", block.removeprefix("$ "), maxsplit=1)
-        check("README.md", f"{command}\ntest $? = 5", f"```text\n{finding}```", re.search("--only '(.*)'", finding)[1])

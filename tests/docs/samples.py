@@ -1,6 +1,6 @@
 """Runs the samples of the pages that need only the program: samples.py PROGRAM.
 
-`./dev package --check` runs those of the README and the language pages, which need the packages.
+`./dev package --check` runs those of the language pages, and examples.py the others that need the packages.
 """
 import os
 import pathlib

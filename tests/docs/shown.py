@@ -1,6 +1,8 @@
 """Compares the output that a page shows with what its commands have printed."""
 import re
 
+from making.place import CheckFailed
+
 TEXT = re.compile(r"^```text\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 
 
@@ -15,3 +17,8 @@ def not_printed(markdown, output):
     """Returns the lines of the `text` blocks that the output lacks."""
     shown = "".join(TEXT.findall(markdown)).splitlines()
     return [line for line in shown if not re.search(pattern_of(line), output, re.DOTALL)]
+
+
+def require_printed(page, markdown, output):
+    if missing := not_printed(markdown, output):
+        raise CheckFailed(f"{output[-20000:]}\n{page} shows lines that were not printed: {missing}")

@@ -69,7 +69,7 @@ PARTS = {
     "packages": Part("The other packages, and projects that use the library",
                      (_tests("packages"), "./dev package --quick --check program library node java go deb container"),
                      ignores=_CATCH_TESTS),
-    "pages": Part("The site, the live page, the tutorials and the examples",
+    "pages": Part("The site, the live page, the README, the tutorials and the examples",
                   ("./dev docs --check", _tests("pages"), "python3 -B tests/docs/examples.py --all"),
                   preparations=_PACKAGES, ignores=_CATCH_TESTS),
     "releases": Part("The tests and samples of every release", (f"{_RELEASED} --except examples",),

@@ -1,11 +1,9 @@
 """Copies the samples of the manual from the tests that run them.
 
 A test marks a sample with the comments `sample: NAME` and `end of sample`. A page marks its place with the same words
-in HTML comments, and gets the sample in every language that has it. The site shows the folded languages as tabs.
-The README gets only the first language."""
+in HTML comments, and gets the sample in every language that has it. The site shows the folded languages as tabs."""
 from __future__ import annotations
 
-import functools
 import pathlib
 import re
 import textwrap
@@ -43,18 +41,18 @@ def filled_pages(root: pathlib.Path) -> dict[str, str]:
     samples = _read_samples(root)
     unused = set(samples)
 
-    def fill(page: pathlib.Path, place: re.Match[str]) -> str:
+    def fill(place: re.Match[str]) -> str:
         name = place[1]
         if name not in samples:
             raise ValueError(f"no test has the sample '{name}'")
         unused.discard(name)
-        (_, first), *others = samples[name][:1] if page == root / "README.md" else samples[name]
+        (_, first), *others = samples[name]
         folded = [f"<details><summary>{title}</summary>\n\n{code}\n\n</details>" for title, code in others]
         return "\n".join([f"<!-- sample: {name} -->", first, *folded, "<!-- end of sample -->"])
 
     pages = {}
-    for page in [root / "README.md", *sorted(root.glob("docs/**/*.md"))]:
-        text, count = IN_PAGE.subn(functools.partial(fill, page), page.read_text(encoding="utf-8"))
+    for page in sorted(root.glob("docs/**/*.md")):
+        text, count = IN_PAGE.subn(fill, page.read_text(encoding="utf-8"))
         if count:
             pages[str(page.relative_to(root))] = text
     if unused:

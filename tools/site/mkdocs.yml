@@ -55,12 +55,12 @@ nav:
           - Other languages: start/any-language.md
           - In a container: start/container.md
   - Embed in a unit test:
+      - Replace Testcontainers or a mock: embed/migrating.md
       - The cluster: embed/embedding.md
       - Faults and failover: embed/faults.md
       - Fence a zombie: embed/fencing.md
       - Time: embed/clock.md
       - Deterministic tests: embed/deterministic.md
-      - Replace Testcontainers or a mock: embed/migrating.md
       - Bugs reproduced in real clients: embed/real-bugs.md
   - Replay:
       - Recordings and diagnosis: replay/recordings.md
@@ -95,10 +95,12 @@ nav:
       - What is missing or differs: simulated/differences.md
   - Reference:
       - Glossary: reference/glossary.md
+      - Supported systems: reference/systems.md
       - Controlling a cluster:
           - Fixtures: reference/fixtures.md
           - Configuration: reference/configuration.md
           - Fault rules: reference/rules.md
+          - wavetank test: reference/test-command.md
           - Steps and clients of a scenario: reference/scenario-steps.md
           - Recordings and data files: reference/recording-files.md
           - The diagnosis: reference/diagnosis.md
@@ -122,11 +124,9 @@ nav:
           - Pulsar's settings: reference/pulsar-settings.md
           - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
-      - Frozen features:
+      - Older features:
           - Searching in real time: reference/real-time.md
-          - wavetank test: reference/test-command.md
           - Skipping idle time: reference/skip-idle.md
-          - macOS and Windows: reference/systems.md
           - WebAssembly: reference/wasm.md
           - The librdkafka model: reference/rdkafka.md
           - WAVETANK_COMPAT: reference/compat.md
