@@ -59,8 +59,8 @@ class TimelineMaker {
  private:
   using Records = std::vector<const WrittenRecord*>;
 
-  // A history does not say which SEND has brought a message. In one partition without batches, the order
-  // does.
+  // In one partition without batches, each SEND has brought one message. A delayed one can be overtaken, so
+  // the order counts only where the content does not tell.
   void match_pulsar_sends() {
     std::map<std::string, std::vector<std::size_t>> sends;
     for (std::size_t index = 0; index < history_.requests.size(); ++index) {
@@ -73,7 +73,11 @@ class TimelineMaker {
       if (indexes.size() > records.size())
         std::erase_if(indexes, [this](std::size_t one) { return history_.requests[one].hit; });
       if (indexes.size() != records.size() || stored_[{topic, 0}].size() != records.size()) continue;
-      for (std::size_t at = 0; at < records.size(); ++at) written_[indexes[at]] = {records[at]};
+      const bool is_told = std::ranges::all_of(records, [&own = indexes](const WrittenRecord* one) {
+        return one->pulsar_send && std::ranges::binary_search(own, *one->pulsar_send);
+      });
+      for (std::size_t at = 0; at < records.size(); ++at)
+        written_[is_told ? *records[at]->pulsar_send : indexes[at]].push_back(records[at]);
     }
   }
 
