@@ -21,7 +21,7 @@ if(NOT WT_TESTS)
 endif()
 add_compile_options($<$<CONFIG:Release>:-Og>)  # What follows is no bench.
 
-if(NOT CMAKE_CROSSCOMPILING)
+if(LINUX OR NOT CMAKE_CROSSCOMPILING)
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(rdkafka IMPORTED_TARGET rdkafka)
 endif()

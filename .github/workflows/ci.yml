@@ -62,6 +62,19 @@ jobs:
           path: dist/assets
           if-no-files-found: error
 
+  arm:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-24.04-arm
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git postgresql npm gdb
+      - uses: actions/checkout@v7
+      - run: git config --global --add safe.directory "$PWD"
+      - run: ./dev test
+      - run: ./dev test -L '^merge$' -R '^(process|machine|deterministic)\.' -E 'seccomp|tools'
+
   macos:
     if: github.event_name != 'pull_request'
     runs-on: macos-latest

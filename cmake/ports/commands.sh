@@ -5,10 +5,13 @@
 configure_port() {
   local name="$1" folder="$ports/$1"
   shift
-  python3 -B cmake/vendored/sources.py "$ports/sources" --native || die "could not get the sources of the libraries"
+  if [ "$name" != arm ]; then
+    python3 -B cmake/vendored/sources.py "$ports/sources" --native || die "could not get the sources of the libraries"
+    set -- "-DWT_LIBRARY_SOURCES=$ports/sources" "$@"
+  fi
   step "configuring $folder"
   mkdir -p "$folder"
-  cmake -G Ninja -B "$folder" --toolchain "$PWD/cmake/ports/$name.cmake" "-DWT_LIBRARY_SOURCES=$ports/sources" -DWT_WERROR=ON \
+  cmake -G Ninja -B "$folder" --toolchain "$PWD/cmake/ports/$name.cmake" -DWT_WERROR=ON \
     "$@" >"$folder/configure.log" 2>&1 || { cat "$folder/configure.log" >&2; die "cmake failed for $name; its output is above"; }
 }
 
@@ -73,10 +76,36 @@ port_libcxx() {
   compare_hashes "$ports/libcxx/bin/wavetank"
 }
 
+# The sysroot is also the guest's root. Debian lacks Pulsar's C++ client, so the library of its wheel gets conda's headers.
+configure_arm() {
+  local root="$ports/arm-root"
+  step "Debian's arm64 packages in $root"
+  # shellcheck disable=SC2086
+  python3 -B packages/making/sysroot.py "$root" arm64 $packages_libraries $packages_arm_guest || die "could not get them"
+  conda_install "$ports/arm-headers" --no-deps libpulsar=4.1
+  if [ ! -e "$root/usr/local/include/pulsar" ]; then
+    python3 -m pip install -q --target "$root/usr/local/lib/python3.11/dist-packages" --python-version 3.11 --only-binary :all: \
+      --platform manylinux_2_28_aarch64 --platform manylinux2014_aarch64 -r examples/python/requirements.txt pulsar-client==3.13.0
+    /usr/bin/python3 -m compileall -q "$root/usr/lib/python3.11"
+    cp "$root"/usr/local/lib/python3.11/dist-packages/pulsar_client.libs/libpulsar-*.so "$root/usr/lib"
+    mkdir -p "$root/usr/local/include"
+    cp -R "$ports/arm-headers/include/pulsar" "$root/usr/local/include"
+  fi
+  configure_port arm "-DCMAKE_SYSROOT=$root" -DWT_ALL_TESTS=ON
+}
+
+port_arm() {
+  configure_arm
+  compile "$ports/arm" arm_programs
+  configure_program dev
+  compile "$build_root/dev" wavetank
+  WT_BUILD_DIR=$(realpath "$build_root/dev") python3 -B tests/search/machine/test_arm.py --verbose
+}
+
 cmd_port() {
   local ports
-  [[ "$*" =~ ^(windows|macos|libcxx)$ ]] || die "port takes windows, macos or libcxx, not '$*'"
+  [[ "$*" =~ ^(windows|macos|libcxx|arm)$ ]] || die "port takes windows, macos, libcxx or arm, not '$*'"
   ports=$(realpath -m "$build_root/ports")
-  setup_group ports
+  if [ "$1" = arm ]; then setup_group arm; else setup_group ports; fi
   "port_$1"
 }

@@ -1,5 +1,8 @@
 #include "harness/process/debugger.h"
 
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -8,6 +11,7 @@
 #include <fstream>
 
 #include "harness/process/problem.h"
+#include "harness/process/processor.h"
 #include "harness/process/spawn.h"
 #include "harness/system/scratch.h"
 
@@ -35,16 +39,14 @@ define threads
   set language c
   select-frame 0
   set $wt = (long*)&wavetank_threads
-  set $wt_pc = $rip, $wt_sp = $rsp, $wt_bp = $rbp, $wt_bx = $rbx, $wt_call = $orig_rax
-  set $wt_12 = $r12, $wt_13 = $r13, $wt_14 = $r14, $wt_15 = $r15, $wt_index = 0
+  set {save}$wt_index = 0
   while $wt_index < *(int*)$wt[0]
     set $wt_thread = ((long*)$wt[1])[$wt_index++]
     if *(long*)($wt_thread + $wt[4]) == *(long*)$wt[2]
       printf "\nThread %d \"%s\":\n", *(int*)($wt_thread + $wt[5]), (char*)($wt_thread + $wt[6])
       if $wt_thread != *(long*)$wt[3]
         set $wt_at = *(long**)($wt_thread + $wt[7])
-        set $r15 = $wt_at[2], $r14 = $wt_at[3], $r13 = $wt_at[4], $r12 = $wt_at[5]
-        set $rbp = $wt_at[6], $rbx = $wt_at[7], $rip = $wt_at[8], $rsp = $wt_at + 9
+        set {load}
       end
       set language auto
       if $argc == 0
@@ -53,8 +55,7 @@ define threads
         thread apply 1 -q -c backtrace $arg0
       end
       set language c
-      set $r12 = $wt_12, $r13 = $wt_13, $r14 = $wt_14, $r15 = $wt_15
-      set $rbp = $wt_bp, $rbx = $wt_bx, $rip = $wt_pc, $rsp = $wt_sp, $orig_rax = $wt_call
+      set {restore}$wt_at = 0
     end
   end
   set language auto
@@ -63,6 +64,22 @@ document threads
 Print the stack of each thread of the service. "threads full" adds the variables.
 end
 )";
+
+std::string threads_command() {
+  std::string save, load, restore;
+  int index = 0;
+  for (const auto name : absl::StrSplit(WT_SWITCHED_REGISTERS, ' ')) {
+    if (name != "-") absl::StrAppend(&load, "$", name, " = $wt_at[", index, "], ");
+    ++index;
+  }
+  absl::StrAppend(&load, "$sp = $wt_at + ", index);
+  for (const auto name : absl::StrSplit(WT_SWITCHED_REGISTERS " " WT_RESTORED_REGISTERS, ' ')) {
+    if (name == "-") continue;
+    absl::StrAppend(&save, "$wt_", name, " = $", name, ", ");
+    absl::StrAppend(&restore, "$", name, " = $wt_", name, ", ");
+  }
+  return absl::StrReplaceAll(kThreadsCommand, {{"{save}", save}, {"{load}", load}, {"{restore}", restore}});
+}
 
 // A debugger looks for the shim's library under the same descriptor as the instance did.
 Spawn debugger_for(const std::string& command, pid_t process, int library) {
@@ -75,25 +92,28 @@ Spawn debugger_for(const std::string& command, pid_t process, int library) {
 }
 
 // gdb reads its commands from the folder before it attaches.
-void add_gdb_options(Spawn& gdb, const Program& program, const Scratch& folder) {
+void add_gdb_options(Spawn& gdb, pid_t process, const Program& program, const Scratch& folder) {
   const auto add = [&gdb](const char* option, const std::string& value) {
     gdb.arguments.insert(gdb.arguments.end(), {option, value});
   };
   gdb.arguments.emplace_back("-q");
-  std::ofstream(folder.path() + "/threads.gdb") << kThreadsCommand;
+  std::ofstream(folder.path() + "/threads.gdb") << threads_command();
   add("-ix", folder.path() + "/threads.gdb");
   add("-iex", "handle SIGSYS nostop noprint pass");
   add("-iex", "handle SIGURG stop nopass");
   add("-iex", "set libthread-db-search-path /nonexistent");  // The kernel knows none of the threads.
-  // The JVM raises SIGSEGV in normal work, and so do rdtsc and lock sites, with the code SI_KERNEL.
+  // The JVM raises SIGSEGV in normal work, and so do the counter and lock sites, with the code SI_KERNEL.
   add("-iex", "handle SIGSEGV nostop noprint pass");
   if (program.traits.runtime != runtime_java) {
     add("-iex", "catch signal SIGSEGV");
     add("-iex", "condition -force $bpnum $_siginfo.si_code != 128");
   }
-  if (!program.static_program.empty()) {
+  if (uses_loader())  // The loader's gate is the innermost frame.
+    add("-iex", absl::StrCat("with confirm off -- add-symbol-file /proc/", process, "/exe"));
+  if (uses_loader() || !program.static_program.empty()) {
     add("-iex", "set exec-file-mismatch off");
-    add("-se", program.static_program);
+    const std::string own_file = absl::StrCat("/proc/", process, "/fd/", kShimProgramFile);
+    add("-se", program.static_program.empty() ? own_file : program.static_program);
   }
 }
 
@@ -132,7 +152,7 @@ void run_debugger(const std::string& command, const std::string& instance, pid_t
   const Scratch folder;
   Spawn debugger = debugger_for(command + R"( "$@")", process, library);
   debugger.descriptors[1] = 2;  // Standard output may be the search's JSON.
-  if (is_gdb(command)) add_gdb_options(debugger, program, folder);
+  if (is_gdb(command)) add_gdb_options(debugger, process, program, folder);
   std::fprintf(stderr, "%s stands at the fault, as process %d. The run goes on when the debugger ends.%s\n",
                instance.c_str(), process, is_gdb(command) ? " Enter 'threads' for all stacks." : "");
   if (const int status = await_child(spawn_child(debugger)); status != 0)
@@ -145,7 +165,7 @@ pid_t attach_debugger(pid_t instance, const Program& program, int library, const
   Spawn gdb = debugger_for(
       command.empty() ? R"(eval "exec ${WAVETANK_GDB:-gdb} \"\$@\"")" : "exec " + command + R"( "$@")",
       instance, library);
-  add_gdb_options(gdb, program, folder);
+  add_gdb_options(gdb, instance, program, folder);
   const pid_t debugger = spawn_child(gdb);
   for (int status = 0; !is_being_traced(instance); ::usleep(10'000)) {
     if (::waitpid(debugger, &status, WNOHANG) == 0) continue;

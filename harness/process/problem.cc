@@ -106,6 +106,9 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
           StrCat(
               "has a version of ", text,
               " in which no lock was found, so its threads do not switch there, and races can stay hidden.")};
+    case problem_exclusive_locks:
+      return {"", StrCat("takes its inlined locks without the atomic instructions of Armv8.1, because ", text,
+                         ". Its threads do not switch there, and races can stay hidden.")};
     case problem_datagram:
       return {"", StrCat("sends datagrams to port ", number,
                          ", which are dropped, because the simulation has no UDP.")};

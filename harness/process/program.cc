@@ -18,6 +18,7 @@
 #include <fstream>
 
 #include "harness/process/problem.h"
+#include "harness/process/processor.h"
 #include "harness/process/spawn.h"
 
 namespace wt::harness::process {
@@ -91,8 +92,9 @@ struct Executable {
 Executable read_executable(const std::string& path) {
   ProgramFile file(path);
   const auto header = file.entry<Elf64_Ehdr>(0, 0);
-  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0 || header.e_machine != EM_X86_64)
-    refuse_program(path, "is neither a program for x86-64 nor a script that names one after #!", ENOEXEC);
+  if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0 || header.e_machine != kElfMachine)
+    refuse_program(
+        path, "is neither a program for " WT_PROCESSOR_NAME " nor a script that names one after #!", ENOEXEC);
   ShimTraits traits = traits_by_name(path);
   for (std::size_t i = 0; i < header.e_shnum; ++i) {
     const auto section = file.entry<Elf64_Shdr>(header.e_shoff, i);
@@ -101,6 +103,9 @@ Executable read_executable(const std::string& path) {
     const auto has = [&names](const char* name) { return names.find(name) != std::string::npos; };
     if (has(".go.buildinfo")) traits.runtime = runtime_go;
     if (has("__asan_init") || has("__tsan_init")) traits.is_sanitized = true;
+    if (kHasRoomForTsan == 0 && has("__tsan_init"))
+      refuse_program(path, "has ThreadSanitizer, which the simulation cannot run on " WT_PROCESSOR_NAME
+                           ". Build it without");
     if (has("BORINGSSL_bcm_text_start")) traits.checks_code = true;
   }
   for (std::size_t i = 0; i < header.e_phnum; ++i) {
@@ -228,9 +233,14 @@ void complete_program(Program& program, Variables variables, ShimLoad load) {
   if (!can_fix_addresses() && can_reload_programs() && variables[WT_RELOAD_VARIABLE] != "0")
     variables[WT_RELOAD_VARIABLE] = program.traits.is_sanitized ? "" : "1";
   for (const auto& [name, value] : variables) program.environment.push_back(name + "=" + value);
+  if (uses_loader()) program.environment.push_back(program.path);
 }
 
 }  // namespace
+
+std::string Program::path_for_exec() const {
+  return uses_loader() ? absl::StrCat("/proc/self/fd/", kShimLoader) : path;
+}
 
 Variables inherited_variables() {
   Variables variables;
@@ -295,7 +305,7 @@ std::optional<Program> answer_exec(Channel& channel, const Message& request, con
     channel.send({ShimResume{}});
     return std::nullopt;
   }
-  std::string text = program.static_program + '\0' + program.path + '\0';
+  std::string text = program.static_program + '\0' + program.path_for_exec() + '\0';
   for (const std::string& word : program.arguments) text += word + '\0';
   for (const std::string& word : program.environment) text += word + '\0';
   channel.queue({ShimProgram{program.traits, static_cast<std::int32_t>(program.arguments.size()), 0}, text});

@@ -13,12 +13,15 @@ namespace wt::harness::process {
 using Variables = std::map<std::string, std::string>;
 
 struct Program {
-  std::string path;  // This is given to exec.
+  std::string path;  // That of a dynamic program.
   std::vector<std::string> arguments;
   std::vector<std::string> environment;
   ShimTraits traits{};
   std::string static_program;  // See ShimPaths.
   std::string settings;        // It lists the variables that were set for the runtime.
+
+  // Returns `path`, or that of the loader, for which `path` ends the environment.
+  std::string path_for_exec() const;
 };
 
 // Returns the variables of this process that a service needs to find its code.

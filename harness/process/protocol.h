@@ -16,11 +16,16 @@
 #define WT_RELOAD_VARIABLE "WAVETANK_RELOAD"
 // The memory that the processes of an instance share. The sanitizers leave this address to the program.
 #define WT_TREE_ADDRESS 0x7e9000000000
+// The loader lies behind that memory. shim.cmake reads this line.
+#define WT_LOADER_ADDRESS 0x7e9080000000
 #define WT_KERNEL_RELEASE "6.1.0"
 
 enum {
   kShimChannel = 1000,  // The descriptors below this one belong to the service.
   kShimLibrary = 1001,
+  kShimLoader = 1002,
+  kShimProgramFile = 1003,  // Below the loader, each process keeps the file of its program open.
+  kShimRealCalls = 600,     // No system call that the shim knows has such a high number.
   kShimFirstPid = 5000000,  // No real process has such an id.
   kShimIds = 10000,  // An instance's processes and threads have so many ids, from that of the first one.
   kShimFirstUnixPort =
@@ -220,6 +225,7 @@ enum ShimProblemKind {
   problem_datagram,
   problem_patch,
   problem_no_locks,
+  problem_exclusive_locks,
   problem_absent_call,
   problem_ignored_argument,
   // Only a test command has these.

@@ -57,13 +57,14 @@ Snapshot::Snapshot(Workspace& workspace, Launch launch, Birth birth, Plan plan, 
   {
     const Descriptor other = channel_.open(launch_.patience_ns(), [this, &watch] { watch(pid_); });
     const bool is_test = launch_.load != load_none;
-    pid_ = spawn_child({program_.path,
+    pid_ = spawn_child({program_.path_for_exec(),
                         program_.arguments,
                         program_.environment,
                         {{1, output_.get()},
                          {2, is_test ? STDERR_FILENO : output_.get()},
                          {kShimChannel, other.get()},
-                         {kShimLibrary, workspace_.library()}},
+                         {kShimLibrary, workspace_.library()},
+                         {kShimLoader, workspace_.loader()}},
                         is_test ? "." : folder_.path() + "/" + launch_.name});
   }
   workspace_.add_group(pid_);

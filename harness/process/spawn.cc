@@ -4,8 +4,11 @@
 #include <sys/resource.h>
 
 #include <cerrno>
+#include <cstdlib>
+#include <string_view>
 
 #include "harness/process/problem.h"
+#include "harness/process/processor.h"
 
 namespace wt::harness::process {
 namespace {
@@ -60,6 +63,11 @@ bool can_fix_addresses() {
 bool can_reload_programs() {
   rlimit limit{};
   return ::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY;
+}
+
+bool uses_loader() {
+  const char* const trap = std::getenv("WT_TRAP");
+  return kHasUserDispatch == 0 || (trap != nullptr && std::string_view(trap) == "seccomp");
 }
 
 pid_t spawn_child(const Spawn& spawn) {

@@ -14,6 +14,10 @@ bool can_fix_addresses();
 // Whether shim/loading.c can fix them instead, for which it reserves terabytes of addresses.
 bool can_reload_programs();
 
+// Whether programs start through shim/loader/main.c, and so get the seccomp trap. WT_TRAP=seccomp lets tests
+// ask for that on x86-64.
+bool uses_loader();
+
 // Keeps this thread on its current processor. A campaign and its instances take turns, and waking another
 // processor for each turn costs more than most turns do.
 class OneProcessor {

@@ -177,7 +177,7 @@ Service& Supervisor::add(ServiceSpec spec) {
   launch.variables.insert(address_variables_.begin(), address_variables_.end());
   launch.variables.merge(inherited_variables());
   launch.sandbox = settings_.sandbox;
-  if ((spec.debugged_instance != 0 || !settings_.debugger.empty()) && !can_fix_addresses())
+  if ((spec.debugged_instance != 0 || !settings_.debugger.empty()) && !can_fix_addresses() && !uses_loader())
     launch.variables[WT_RELOAD_VARIABLE] = "0";
   launch.command.front() = find_program(launch.command.front(), fs::current_path(), launch.variables);
   Service service;

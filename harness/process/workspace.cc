@@ -1,5 +1,6 @@
 #include "harness/process/workspace.h"
 
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -17,6 +18,8 @@
 
 extern "C" const unsigned char wavetank_shim[];
 extern "C" const unsigned long wavetank_shim_bytes;
+extern "C" const unsigned char wavetank_loader[];
+extern "C" const unsigned long wavetank_loader_bytes;
 
 namespace wt::harness::process {
 namespace {
@@ -41,6 +44,13 @@ std::string place_for_runs() {
     if (folder != nullptr && ::access(folder, W_OK) == 0 && !forbids_programs(folder)) return folder;
   }
   return "";
+}
+
+Descriptor file_in_memory(const char* name, const unsigned char* bytes, std::size_t size_bytes) {
+  Descriptor file(::memfd_create(name, MFD_CLOEXEC));
+  if (::write(file.get(), bytes, size_bytes) != static_cast<ssize_t>(size_bytes))
+    throw_system_problem("writing to a memfd", errno);
+  return file;
 }
 
 // The shim's own descriptors lie above those of a service.
@@ -86,21 +96,27 @@ RunFolder::~RunFolder() {
   std::filesystem::remove_all(path_, ignored);
 }
 
-Workspace::Workspace()
-    : scratch_("processes", place_for_runs()), library_(::memfd_create("wavetank-shim", MFD_CLOEXEC)) {
+Workspace::Workspace() : scratch_("processes", place_for_runs()) {
   if (wavetank_shim_bytes == 0) {
-    throw Problem{"process.start",
-                  "cannot run, because the simulation of system calls exists only for Linux on x86-64.",
-                  Remedy::other_machine};
+    throw Problem{
+        "process.start",
+        "cannot run, because the simulation of system calls exists only for Linux on x86-64 and aarch64.",
+        Remedy::other_machine};
+  }
+  // The kernel puts these bytes on the first stack, at the highest addresses.
+  if (uses_loader() && ::getauxval(AT_RANDOM) < WT_LOADER_ADDRESS) {
+    throw Problem{
+        "process.start",
+        "cannot run, because the kernel or its emulator gives a process addresses of fewer than 47 bits.",
+        Remedy::other_machine};
   }
   if (is_in_test_run()) {
     throw Problem{"process.start",
                   "cannot run below 'wavetank test', because a campaign controls its processes "
                   "itself. Run this test without that command."};
   }
-  if (::write(library_.get(), wavetank_shim, wavetank_shim_bytes) !=
-      static_cast<ssize_t>(wavetank_shim_bytes))
-    throw_system_problem("writing to a memfd", errno);
+  library_ = file_in_memory("wavetank-shim", wavetank_shim, wavetank_shim_bytes);
+  loader_ = file_in_memory("wavetank-loader", wavetank_loader, wavetank_loader_bytes);
   raise_descriptor_limit();
   if (!scratch_.exists()) throw_system_problem("creating a temporary folder", errno);
   write_machine_files(machine_folder());

@@ -48,6 +48,7 @@ class Workspace {
   std::string next_folder();
   // Returns the descriptor of the shim's library.
   int library() const { return library_.get(); }
+  int loader() const { return loader_.get(); }
   std::string machine_folder() const { return scratch_.path() + "/machine"; }
   // Whether the programs in its folders can run.
   bool can_execute() const;
@@ -58,6 +59,7 @@ class Workspace {
  private:
   Scratch scratch_;
   Descriptor library_;
+  Descriptor loader_;
   std::optional<Janitor> janitor_;
   std::set<pid_t> groups_;
   std::uint64_t folders_ = 1'000'000'000;

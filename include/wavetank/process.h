@@ -9,7 +9,7 @@
 //   }
 //
 // The threads of the program and of its children run one at a time, under the seed and the virtual clock,
-// whenever the test waits. It needs Linux 5.11 on x86-64, and is no sandbox.
+// whenever the test waits. It needs Linux 5.11 on x86-64 or 6.12 on aarch64, and is no sandbox.
 // docs/campaigns/processes.md is the guide.
 #pragma once
 

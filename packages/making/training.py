@@ -83,7 +83,7 @@ def main() -> None:
             run(program, "fuzz", "--first", FIRST_SEED, "--seeds", seeds, "--log-kind", kind, folder=folder)
         load_sockets(binaries, program, folder)
         dump_and_load(binaries, program, folder)
-        if (binaries / "process_bench").exists():  # Processes need x86-64.
+        if (binaries / "process_bench").exists():  # Processes need x86-64 or aarch64.
             search(binaries, program, folder)
 
 

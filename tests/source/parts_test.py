@@ -22,6 +22,8 @@ def selections(preset):
     """Yields each part that tests this preset, with the arguments that ./dev gives to ctest."""
     for name, part in PARTS.items():
         for command in part.checks:
+            if command.startswith("WT_TRAP=seccomp "):  # It repeats tests with the other trap.
+                continue
             words = shlex.split(command.partition("./dev ")[2])
             if preset == "dev" and words[:2] in (["test"], ["test", "-L"], ["interop", "-L"]):
                 yield name, words[1:] or ["-L", "^quick$"]

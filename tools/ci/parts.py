@@ -80,6 +80,12 @@ PARTS = {
     "windows": Part("The build with MinGW, and its tests under Wine", ("./dev port windows",), ignores=_NOT_BUILT),
     "macos": Part("The link for macOS, and the tests of its configuration on Linux",
                   ("./dev port macos", "./dev port libcxx"), ignores=_NOT_BUILT),
+    "arm": Part("Virtual time on aarch64, under QEMU", ("./dev port arm",)),
+    "seccomp": Part("The tests of processes and runtimes with the trap that aarch64 uses",
+                    (r"WT_TRAP=seccomp ./dev test -L '^(quick|merge|runtimes)$' -E 'kernel|seccomp' "
+                     r"-R '^(process|machine|deterministic)\.|debuggers'",),
+                    setup="./dev setup && ./dev setup extended",
+                    reads=("docs/reference/processes.md",)),
     "wasm": Part("The WebAssembly module",
                  ("./dev package --quick --check wasm python node java go", f"./dev conformance {_IN_MODULE}",
                   f"./dev conformance --pulsar {_IN_MODULE}"),

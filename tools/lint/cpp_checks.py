@@ -29,6 +29,7 @@ _CONFIGS = (".clang-tidy", "tests/.clang-tidy")
 # Abseil and Boost have the same headers on every system.
 _WINDOWS_FLAGS = ("--target=x86_64-w64-mingw32", "-D_WIN32_WINNT=0x0A00", "-DWIN32_LEAN_AND_MEAN", "-DNOGDI",
                   "-idirafter/usr/include")
+_AARCH64_FLAGS = ("--target=aarch64-linux-gnu", "-fsigned-char", "-isystem/usr/aarch64-linux-gnu/include")
 
 
 def _compile_commands(workspace: Workspace) -> list[dict[str, str]]:
@@ -52,8 +53,9 @@ def _text(path: str) -> str:
     return Path(path).read_text(encoding="utf-8")
 
 
-def _is_for_windows(path: str) -> bool:
-    return Path(path).parent.name == "windows"
+def _target_flags(path: str) -> tuple[str, ...]:
+    """Returns what a file needs that is written for another system or processor."""
+    return {"windows": _WINDOWS_FLAGS, "aarch64": _AARCH64_FLAGS}.get(Path(path).parent.name, ())
 
 
 def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
@@ -64,7 +66,7 @@ def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
     for path in sources:
         folders = Path(path).parent.relative_to(workspace.root).parts
         # Fuzz targets have helpers of the same names, so their common unit would be split once for each of them.
-        is_apart = folders[:2] == ("tests", "fuzz") or _is_for_windows(path)
+        is_apart = folders[:2] == ("tests", "fuzz") or bool(_target_flags(path))
         home = targets.get(path) or (folders if is_apart else folders[:2])
         # GoogleTest's macros have the same names as Catch2's, and WAVETANK_COMPAT changes the public headers.
         units = groups.setdefault((home, "gtest.h>" in _text(path), "#define WAVETANK_COMPAT" in _text(path)), [])
@@ -141,7 +143,7 @@ class _Tidy:
         output = self._workspace.run("clang-tidy-22", "--quiet", f"--checks=-*,{self._checks(unit)}",
                                      f"--header-filter=^{re.escape(str(root))}/", unit,
                                      "--", "-std=gnu11" if is_c else "-std=c++20", "-w", "-ferror-limit=0",
-                                     *clients, *self._flags, *(_WINDOWS_FLAGS if _is_for_windows(paths[0]) else ()),
+                                     *clients, *self._flags, *_target_flags(paths[0]),
                                      *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
         located = re.sub(rf"{re.escape(str(unit))}:(\d+)", lambda match: origins[int(match[1]) - 1], output.text)
         found = diagnostics.split(located, _DIAGNOSTIC)
@@ -158,8 +160,8 @@ def clang_tidy(workspace: Workspace, names: list[str]) -> list[str]:
     units = _group(workspace, sources) + [[path] for path in paths if path.endswith(".c")]
     included = _included_headers(workspace.root, sources)
     headers = [path for path in paths if path.endswith(".h") and path not in included]
-    units += [[path] for path in headers if _is_for_windows(path)]
-    if others := [path for path in headers if not _is_for_windows(path)]:
+    units += [[path] for path in headers if _target_flags(path)]
+    if others := [path for path in headers if not _target_flags(path)]:
         units.append(others)
     print(f"clang-tidy: {len(names)} files in {len(units)} units", flush=True)
     with ThreadPoolExecutor(workspace.jobs) as pool:

@@ -308,14 +308,15 @@ long perform_call(Call* call) {
 }
 
 void on_system_call(int signal, siginfo_t* info, void* context) {
-  const greg_t* r = ((ucontext_t*)context)->uc_mcontext.gregs;
-  Call call = {.number = info->si_syscall,
-               .a = {{r[REG_RDI]}, {r[REG_RSI]}, {r[REG_RDX]}, {r[REG_R10]}, {r[REG_R8]}, {r[REG_R9]}},
-               .context = context};
-  if (call.number < 0 || call.number >= COUNT_OF(kRows) || kRows[call.number].handler == NULL)
+  Call call = call_in(context, info->si_syscall);
+  return_signal_stack(context);
+  if (call.number < 0 || call.number >= smaller(COUNT_OF(kRows), kShimRealCalls) ||
+      kRows[call.number].handler == NULL)
     give_up(problem_system_call, call.number, "");
   const bool is_done = self->has_result;
   self->has_result = false;
+#ifdef WT_HAS_SHORTCUTS
   if (kRows[call.number].is_frequent) add_shortcut(&call);
+#endif
   finish_call(&call, is_done ? self->result : perform_call(&call));
 }

@@ -83,7 +83,7 @@ void receive_bytes(void* bytes, size_t size) {
     if (tree->incoming_begin == tree->incoming_end) {
       tree->incoming_begin = 0;
       // A blocking read would also be woken when the other side takes our message.
-      REAL(poll, (&(struct pollfd){kShimChannel, POLLIN, 0}), 1, -1);
+      REAL(ppoll, (&(struct pollfd){kShimChannel, POLLIN, 0}), 1);
       tree->incoming_end = REAL(read, kShimChannel, tree->incoming, sizeof tree->incoming);
       if (tree->incoming_end <= 0) leave();
     }

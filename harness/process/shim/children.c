@@ -150,7 +150,8 @@ long on_exit_group(Call* call) {
 static void look_for_lost_fork(Process* process) {
   enum { kStatusField = 52 };
   static char text[1024];
-  const long file = REAL(open, format_text(text, sizeof text, "/proc/%d/stat", (long)process->real_pid));
+  const long file =
+      REAL(openat, AT_FDCWD, format_text(text, sizeof text, "/proc/%d/stat", (long)process->real_pid));
   const long size = REAL(read, file, text, sizeof text - 1);
   REAL(close, file);
   const char* state = text + larger(0, size);
@@ -243,17 +244,14 @@ static void enter_vfork_child(void) {
   me->real_pid = (int)REAL(getpid, 0);
   enter_child();
   hold_watchdog(false);
-  load_registers(self->first_registers);
+  load_registers(&self->first_registers);
 }
 
-// The child's real_call returns to the address on its own stack.
 static void lend_stack(void) {
   Loan* own = loan;
   const long size = smaller(own->frames_end - (char*)own->caller_stack, sizeof own->frames);
-  uintptr_t* entry = (uintptr_t*)(own->child_stack + sizeof own->child_stack) - 2;
-  *entry = (uintptr_t)enter_vfork_child;
   memcpy(own->frames, own->caller_stack, size);
-  own->result = REAL(clone, own->flags, entry);
+  own->result = gate.clone(own->flags, own->child_stack + sizeof own->child_stack, enter_vfork_child);
   memcpy(own->caller_stack, own->frames, size);
   switch_stack(&own->own_stack, own->caller_stack);
 }
@@ -265,7 +263,7 @@ static void run_vfork_child(const Call* call, Thread* thread) {
       (Loan*)REAL(mmap, NULL, sizeof(Loan), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1);
   own->frames_end = (uintptr_t)call - (uintptr_t)alternate.ss_sp < alternate.ss_size
                         ? (char*)alternate.ss_sp + alternate.ss_size
-                        : (char*)call->context->uc_mcontext.gregs[REG_RSP];
+                        : (char*)STACK_POINTER(call->context);
   own->flags = clone_flags() | CLONE_VM | CLONE_VFORK;
   thread->process->vfork_caller = caller;
   me->is_lent = true;
@@ -328,9 +326,8 @@ long start_child(Call* call, const Cloning* cloning) {
     if (child->actions[signal].handler != (uintptr_t)SIG_IGN) child->actions[signal] = (Action){0};
   }
   trace(pid);
-  memcpy(thread->first_registers, call->context->uc_mcontext.gregs, sizeof(gregset_t));
-  if (cloning->stack != NULL) thread->first_registers[REG_RSP] = (greg_t)cloning->stack;
   if (is_vfork) {
+    thread->first_registers = registers_of_child(call->context, cloning->stack);
     run_vfork_child(call, thread);
     return pid;
   }
@@ -348,7 +345,7 @@ long start_child(Call* call, const Cloning* cloning) {
   switch_to(await_baton());
   if ((flags & CLONE_CHILD_SETTID) != 0) *cloning->child_id = pid;
   if ((flags & CLONE_CHILD_CLEARTID) != 0) thread->clear_on_exit = cloning->child_id;
-  call->context->uc_mcontext.gregs[REG_RSP] = thread->first_registers[REG_RSP];
+  if (cloning->stack != NULL) STACK_POINTER(call->context) = (Register)cloning->stack;
   return 0;
 }
 

@@ -91,7 +91,7 @@ long attach_object(long descriptor, Object* object) {
 
 int open_object(Object* object, int flags) {
   object->flags |= flags & O_NONBLOCK;
-  return (int)attach_object(REAL(open, "/dev/null", O_RDWR | (flags & O_CLOEXEC)), object);
+  return (int)attach_object(REAL(openat, AT_FDCWD, "/dev/null", O_RDWR | (flags & O_CLOEXEC)), object);
 }
 
 void report_close(int descriptor) {
@@ -136,7 +136,7 @@ long on_dup(Call* call) {
 // --- controls ---
 
 static long resize_pipe(Object* pipe, int wanted_bytes) {
-  long size = kPage_bytes;
+  long size = kBlock_bytes;
   while (size < wanted_bytes) size *= 2;
   if (size > kLargestPipe_bytes) return -EPERM;
   Object* other = pipe->peer != NULL ? pipe->peer : pipe;

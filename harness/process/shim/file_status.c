@@ -134,7 +134,7 @@ static void describe_object(const Object* object, struct stat* status) {
                     .st_mode = type | 0600,
                     .st_uid = me->effective_user,
                     .st_gid = me->effective_user_group,
-                    .st_blksize = kPage_bytes};
+                    .st_blksize = kBlock_bytes};
 }
 
 static long status_of(int folder, const char* path, int flags, struct stat* status) {
@@ -147,8 +147,8 @@ static long status_of(int folder, const char* path, int flags, struct stat* stat
   if (location.place == place_outside && S_ISDIR(status->st_mode))
     take_status_of_merged_folder(folder, location.path, status);
   // Libraries choose the sizes of their buffers by these, which differ between file systems.
-  status->st_blksize = kPage_bytes;
-  if (S_ISDIR(status->st_mode)) status->st_size = kPage_bytes;
+  status->st_blksize = kBlock_bytes;
+  if (S_ISDIR(status->st_mode)) status->st_size = kBlock_bytes;
   if ((int)status->st_uid == tree->real_user) status->st_uid = me->effective_user;
   if ((int)status->st_gid == tree->real_user_group) status->st_gid = me->effective_user_group;
   if (object != NULL && object->kind > kind_entropy) {
@@ -208,7 +208,7 @@ long on_statfs(Call* call) {
   const long result = pass(call);
   if (result != 0) return result;
   status->f_type = kExt4;
-  status->f_bsize = status->f_frsize = kPage_bytes;
+  status->f_bsize = status->f_frsize = kBlock_bytes;
   status->f_blocks = status->f_files = 1 << 25;
   status->f_bfree = status->f_bavail = status->f_ffree = 1 << 24;
   return 0;

@@ -171,23 +171,23 @@ long call_with_paths(Call* call, const Paths* paths, Handler* handler) {
   return result;
 }
 
+static Call by_path(const Call* call, const char* path) {
+  const Argument *a = call->a, name = {.p = (void*)path};
+  if (call->number == SYS_fchmod) return (Call){SYS_fchmodat, {{AT_FDCWD}, name, a[1]}};
+  if (call->number == SYS_fchown) return (Call){SYS_fchownat, {{AT_FDCWD}, name, a[1], a[2]}};
+  return (Call){call->number == SYS_fsetxattr ? SYS_setxattr : SYS_removexattr,
+                {name, a[1], a[2], a[3], a[4]}};
+}
+
 // A descriptor that is only open for reading can change attributes, and may still be that of the user's file.
 // All but files are really /dev/null.
 long on_file_attributes(Call* call) {
-  static const long kByPath[][2] = {{SYS_fchmod, SYS_chmod},
-                                    {SYS_fchown, SYS_chown},
-                                    {SYS_fsetxattr, SYS_setxattr},
-                                    {SYS_fremovexattr, SYS_removexattr}};
   const int descriptor = call->a[0].i;
   const Object* file = object_of(descriptor);
   if (file == NULL || file->kind != kind_file) return file == NULL ? -EBADF : 0;
   const Location location = visit(descriptor, "", use_change | use_attributes | use_descriptor);
   if (location.is_settled) return location.result;
-  Call real = *call;
-  for (int i = 0; i < COUNT_OF(kByPath) && location.path[0] != 0; ++i) {
-    if (kByPath[i][0] == call->number) real.number = kByPath[i][1];
-    real.a[0].p = (void*)location.path;
-  }
+  Call real = location.path[0] == 0 ? *call : by_path(call, location.path);
   const long result = call->number == SYS_fchown ? on_chown(&real) : pass(&real);
   if (result == 0) report_file_event(descriptor, location.path, IN_ATTRIB);
   return result;
@@ -329,7 +329,7 @@ long on_memfd(Call* call) {
 static void note_growth(int descriptor, long bytes, long reserved_bytes) {
   struct stat status;
   if (is_test()) return;
-  tree->written_bytes += larger(bytes, kPage_bytes) + reserved_bytes;
+  tree->written_bytes += larger(bytes, kBlock_bytes) + reserved_bytes;
   if (tree->written_bytes < kGrowthPerNotice_bytes || REAL(fstat, descriptor, &status) != 0) return;
   tree->written_bytes = 0;
   ASK(ShimGrown, larger(status.st_blocks * 512, reserved_bytes));

@@ -92,15 +92,15 @@ static void close_fittings(const Fittings* fittings) {
 // The processes of an instance form one real group, which `leader` leads unless it is 0.
 static long fork_process(const Fittings* fittings, long leader) {
   const long own_pid = REAL(getpid, 0);
-  const long child = REAL(fork, 0);
+  const long child = REAL(clone, SIGCHLD);
   if (child >= 0) REAL(setpgid, child, leader);
   if (child != 0) return child;
   REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
   if (REAL(getppid, 0) != own_pid) REAL(exit_group, 1);
-  REAL(dup2, fittings->channel, kShimChannel);
+  REAL(dup3, fittings->channel, kShimChannel);
   if (fittings->memory >= 0) {
-    REAL(dup2, fittings->courier_in, kCourierIn);
-    REAL(dup2, fittings->courier_out, kCourierOut);
+    REAL(dup3, fittings->courier_in, kCourierIn);
+    REAL(dup3, fittings->courier_out, kCourierOut);
     join_tree(fittings->memory);
   }
   close_fittings(fittings);

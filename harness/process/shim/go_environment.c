@@ -50,7 +50,7 @@ static bool is_read_by_runtime(const char* variable) {
 void hide_go_environment(const Call* call) {
   enum { kMaskOfGo_bytes = 8192 };
   if (environment == NULL || is_hidden || call->a[1].n != kMaskOfGo_bytes ||
-      !is_main_code((const unsigned char*)call->context->uc_mcontext.gregs[REG_RIP]))
+      !is_main_code((const void*)INSTRUCTION_POINTER(call->context)))
     return;
   while (environment[variable_count] != NULL) ++variable_count;
   if (variable_count > kVariables) {
@@ -83,7 +83,7 @@ static bool is_runtimes_copy(const GoSlice* slice, long memory) {
 
 // A stripped program has no symbol for it.
 static GoSlice* find_runtimes_copy(void) {
-  const long memory = REAL(open, "/proc/self/mem", O_RDONLY);
+  const long memory = REAL(openat, AT_FDCWD, "/proc/self/mem", O_RDONLY);
   const char* place = zeroed_begin;
   while (place + sizeof(GoSlice) <= zeroed_end && !is_runtimes_copy((const GoSlice*)place, memory))
     place += sizeof(long);

@@ -95,7 +95,7 @@ unsigned draw_from_device(void) {
 static const void* caller_of(void* const* frame) {
   void* const* outer = frame[0];
   const bool is_intercepted =
-      me->traits.is_sanitized && is_main_code(frame[1]) && (uintptr_t)outer - (uintptr_t)frame < kPage_bytes;
+      me->traits.is_sanitized && is_main_code(frame[1]) && (uintptr_t)outer - (uintptr_t)frame < kBlock_bytes;
   return is_intercepted ? outer[1] : frame[1];
 }
 

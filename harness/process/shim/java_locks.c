@@ -40,7 +40,7 @@ static void wrap_if_exchange(const Image* image, void* row) {
   Exchange** original = is_int ? &exchange_int : &exchange_long;
   if ((!is_int && !is_long) || *original != NULL || method->function == NULL) return;
   *original = method->function;
-  const unsigned char* place = (const unsigned char*)&method->function;
+  const Code* place = (const Code*)&method->function;
   const long error = patch_code((Patch){.places = &place,
                                         1,
                                         &(Exchange*){is_int ? wrap_int : wrap_long},

@@ -47,9 +47,10 @@ static FileLock parse_lock(const char* line, int descriptor) {
 
 // Returns their number, of which the first `capacity` are stored.
 static int read_locks(const Process* process, int descriptor, FileLock* out, int capacity) {
-  static char text[kPage_bytes];
-  const long file = REAL(
-      open, format_text(text, sizeof text, "/proc/%d/fdinfo/%d", (long)process->real_pid, (long)descriptor));
+  static char text[kBlock_bytes];
+  const long file =
+      REAL(openat, AT_FDCWD,
+           format_text(text, sizeof text, "/proc/%d/fdinfo/%d", (long)process->real_pid, (long)descriptor));
   const long size = larger(0, REAL(read, file, text, sizeof text - 1));
   REAL(close, file);
   text[size] = 0;
@@ -100,7 +101,8 @@ bool can_keep_files(const Process* process) {
     if (file == NULL || file->kind != kind_file) continue;
     char link[64];
     struct stat status = {0};
-    REAL(stat, format_text(link, sizeof link, "/proc/%d/fd/%d", (long)process->real_pid, (long)descriptor),
+    REAL(newfstatat, AT_FDCWD,
+         format_text(link, sizeof link, "/proc/%d/fd/%d", (long)process->real_pid, (long)descriptor),
          &status);
     if (!S_ISCHR(status.st_mode) && is_shared(file, process)) return false;
     if (!tree->is_instance) continue;
@@ -129,8 +131,9 @@ void release_files(void) {
 static bool reopen(int descriptor, const char* path, long position) {
   int first = 0;
   while (object_of(first) != object_of(descriptor)) ++first;
-  const long copy = first < descriptor ? REAL(dup, first)
-                                       : REAL(open, path, REAL(fcntl, descriptor, F_GETFL) & ~O_NOFOLLOW);
+  const long copy = first < descriptor
+                        ? REAL(dup, first)
+                        : REAL(openat, AT_FDCWD, path, REAL(fcntl, descriptor, F_GETFL) & ~O_NOFOLLOW);
   REAL(lseek, copy, position, SEEK_SET);
   REAL(dup3, copy, descriptor, REAL(fcntl, descriptor, F_GETFD) == FD_CLOEXEC ? O_CLOEXEC : 0);
   REAL(close, copy);

@@ -1,5 +1,5 @@
-// Loads programs as the kernel would: a static one, and any one again where the kernel's addresses are
-// random.
+// Loads programs as the kernel would: a static one, each one below the loader, and any one again where the
+// kernel's addresses are random.
 //
 // Docker's default profile forbids turning that randomness off, and addresses reach hashes and OpenSSL's
 // random numbers. The kernel gives each mapping the highest free address. So all that is free above a fixed
@@ -8,6 +8,7 @@
 
 #include "descriptors.h"
 
+enum { kLargestStack_bytes = 256 << 20 };
 enum { kMaxProgramHeaders = 32, kReservation = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE };
 
 // The kernel's random mappings lie above the first ceiling, or above the second if the stack has no limit.
@@ -19,6 +20,7 @@ static long program_break;  // It is 0 unless the program was loaded again.
 void find_auxiliary_vector(char** environment) {
   while (*environment != NULL) ++environment;
   auxiliary_vector = (Elf64_auxv_t*)(environment + 1);
+  page_bytes = (long)*auxiliary(AT_PAGESZ);
 }
 
 uint64_t* auxiliary(uint64_t type) {
@@ -37,16 +39,13 @@ typedef struct {
 } Loaded;
 
 static long checked(long result) {
-  static const char kComplaint[] = "The simulation cannot load the program at fixed addresses.\n";
-  if (result >= 0) return result;
-  if (me != NULL) give_up(problem_operation, -result, "a static program whose loading fails with the error");
-  REAL(write, 2, kComplaint, sizeof kComplaint - 1);
-  for (;;) REAL(exit_group, 126);
+  if (result < 0) fail_loading(-result);
+  return result;
 }
 
 static void map_segment(long file, uintptr_t base, const Elf64_Phdr* segment) {
   const uintptr_t begin = base + segment->p_vaddr;
-  const uintptr_t lead = begin % kPage_bytes;
+  const uintptr_t lead = begin % page_bytes;
   const uintptr_t content_end = begin + segment->p_filesz;
   const int access = PROT_READ | ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
                      ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0);
@@ -54,13 +53,12 @@ static void map_segment(long file, uintptr_t base, const Elf64_Phdr* segment) {
   if (segment->p_filesz == 0) return;
   checked(REAL(mmap, begin - lead, lead + segment->p_filesz, access, MAP_PRIVATE | MAP_FIXED, file,
                segment->p_offset - lead));
-  if (segment->p_memsz > segment->p_filesz) memset((void*)content_end, 0, -content_end % kPage_bytes);
+  if (segment->p_memsz > segment->p_filesz) memset((void*)content_end, 0, -content_end % page_bytes);
 }
 
-// `placement` is the flag of mmap for a file with fixed addresses.
 static void load_file(Loaded* loaded, const char* path, int placement) {
   const Elf64_Ehdr* header = &loaded->header;
-  const long file = checked(REAL(open, path, O_RDONLY));
+  const long file = checked(REAL(openat, AT_FDCWD, path, O_RDONLY));
   checked(REAL(pread64, file, header, sizeof *header));
   checked(header->e_phnum > kMaxProgramHeaders
               ? -ENOEXEC
@@ -69,7 +67,7 @@ static void load_file(Loaded* loaded, const char* path, int placement) {
   long lowest = INT64_MAX, end = 0;
   for (const Elf64_Phdr* segment = loaded->segments; segment < last; ++segment) {
     if (segment->p_type != PT_LOAD) continue;
-    lowest = smaller(lowest, (long)(segment->p_vaddr - segment->p_vaddr % kPage_bytes));
+    lowest = smaller(lowest, (long)(segment->p_vaddr - segment->p_vaddr % page_bytes));
     end = larger(end, (long)(segment->p_vaddr + segment->p_memsz));
   }
   const long begin =
@@ -92,24 +90,27 @@ static void describe_program(const Loaded* program, uintptr_t interpreter_base) 
   *auxiliary(AT_BASE) = interpreter_base;
 }
 
-uintptr_t load_static_program(void) {
+uintptr_t load_static_program(const char* path) {
   Loaded program = {0};
-  load_file(&program, me->static_program, MAP_FIXED_NOREPLACE);
+  load_file(&program, path, MAP_FIXED_NOREPLACE);
   describe_program(&program, 0);
   return program.base;
 }
 
-void enter_program(char** arguments, uintptr_t entry) {
-  __asm__ volatile("mov %0, %%rsp; jmp *%1" : : "r"(arguments - 1), "r"(entry), "d"(0L) : "memory");
-  __builtin_unreachable();
+uintptr_t load_dynamic_program(const char* path, int placement) {
+  Loaded program = {0}, linker = {0};
+  load_file(&program, path, placement);
+  load_file(&linker, program.interpreter, MAP_FIXED_NOREPLACE);
+  describe_program(&program, linker.base);
+  return linker.base + linker.header.e_entry;
 }
 
 // --- fixed addresses ---
 
 static void reserve_above_ceiling(void) {
   const long ceiling =
-      REAL(mmap, NULL, kPage_bytes, PROT_NONE, kReservation, -1) > kCeiling ? kCeiling : kLowCeiling;
-  for (long size = 1L << 44; size >= kPage_bytes;) {
+      REAL(mmap, NULL, page_bytes, PROT_NONE, kReservation, -1) > kCeiling ? kCeiling : kLowCeiling;
+  for (long size = 1L << 44; size >= page_bytes;) {
     const long address = REAL(mmap, NULL, size, PROT_NONE, kReservation, -1);
     if (address >= ceiling) continue;
     if (address > 0) REAL(munmap, address, size);
@@ -117,13 +118,13 @@ static void reserve_above_ceiling(void) {
   }
 }
 
-// Returns the new arguments. The size of the environment moves no address on the stack.
-static char** copy_stack(char** arguments) {
-  enum { kLargestStack_bytes = 256 << 20, kTexts_bytes = 4 * kShimMaxPayload_bytes, kGuard_bytes = 2 << 20 };
+// The size of the environment moves no address on the stack.
+char** copy_stack(char** arguments) {
+  enum { kTexts_bytes = 4 * kShimMaxPayload_bytes, kGuard_bytes = 2 << 20 };
   struct rlimit limit;
   REAL(getrlimit, RLIMIT_STACK, &limit);
   const long size =
-      (limit.rlim_cur < kLargestStack_bytes ? (long)limit.rlim_cur & -kPage_bytes : kLargestStack_bytes);
+      (limit.rlim_cur < kLargestStack_bytes ? (long)limit.rlim_cur & -page_bytes : kLargestStack_bytes);
   char* bottom =
       (char*)checked(REAL(mmap, NULL, kGuard_bytes + size + kTexts_bytes, PROT_NONE, kReservation, -1)) +
       kGuard_bytes;
@@ -144,23 +145,32 @@ static char** copy_stack(char** arguments) {
   return copy;
 }
 
-void fix_addresses(char** arguments, char** environment) {
+// On aarch64, a stack without a limit gives each mapping the lowest free address instead. Returns whether the
+// next exec gets the usual layout.
+static bool limit_stack_if_mappings_rise(void) {
+  enum { kProbe_bytes = 1 << 30 };  // No gap between earlier mappings is so wide.
+  struct rlimit limit;
+  if (REAL(getrlimit, RLIMIT_STACK, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY) return false;
+  const long first = REAL(mmap, NULL, kProbe_bytes, PROT_NONE, kReservation, -1);
+  limit.rlim_cur = kLargestStack_bytes;
+  return REAL(mmap, NULL, kProbe_bytes, PROT_NONE, kReservation, -1) > first &&
+         REAL(setrlimit, RLIMIT_STACK, &limit) == 0;
+}
+
+bool fix_addresses(char** arguments, char** environment) {
   char* stage = NULL;
   for (char** variable = environment; *variable != NULL && stage == NULL; ++variable)
     stage = (char*)after_prefix(*variable, WT_RELOAD_VARIABLE "=");
   if (stage != NULL && *stage == '2') program_break = kFirstBreak;
-  if (stage == NULL || *stage != '1') return;
+  if (stage == NULL || *stage != '1') return false;
   // If the kernel has put something at the shim's own addresses, it draws again.
   if (REAL(mmap, kOwnMemory_begin, kOwnMemory_bytes, PROT_NONE, kReservation | MAP_FIXED_NOREPLACE, -1) ==
-      -EEXIST)
+          -EEXIST ||
+      limit_stack_if_mappings_rise())
     checked(REAL(execve, *auxiliary(AT_EXECFN), arguments, environment));
   *stage = '2';
   reserve_above_ceiling();
-  Loaded program = {0}, linker = {0};
-  load_file(&program, "/proc/self/exe", MAP_FIXED);
-  load_file(&linker, program.interpreter, MAP_FIXED_NOREPLACE);
-  describe_program(&program, linker.base);
-  enter_program(copy_stack(arguments), linker.base + linker.header.e_entry);
+  return true;
 }
 
 int placement_of_own_memory(void) {
@@ -170,8 +180,8 @@ int placement_of_own_memory(void) {
 long on_brk(Call* call) {
   if (program_break == 0) return pass(call);
   if (call->a[0].n < kFirstBreak || call->a[0].n > kCeiling) return program_break;
-  const long end = (program_break + kPage_bytes - 1) & -kPage_bytes,
-             wanted = (call->a[0].n + kPage_bytes - 1) & -kPage_bytes;
+  const long end = (program_break + page_bytes - 1) & -page_bytes,
+             wanted = (call->a[0].n + page_bytes - 1) & -page_bytes;
   if (wanted < end) REAL(munmap, wanted, end - wanted);
   if (wanted <= end || REAL(mmap, end, wanted - end, PROT_READ | PROT_WRITE,
                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1) == end)

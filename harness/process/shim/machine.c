@@ -1,108 +1,33 @@
 #include "machine.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <stdarg.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
 
-extern const char untrapped_begin[], untrapped_end[], signal_return[] __asm__("__restore_rt");
+// The processor's gate.c defines these.
+long gate_call(long a, long b, long c, long d, long e, long f, long number);
+long gate_clone(long flags, void* stack, void (*enter_child)(void));
+extern const char gate_begin[], gate_end[], signal_return[] __asm__("__restore_rt");
+__asm__(".hidden memcpy, memset, strlen");
 
-// Unwinders recognise a signal frame by the instructions of __restore_rt, and gdb also by its name.
-__asm__(
-    ".pushsection .text\n"
-    ".globl real_call, switch_stack, load_registers, untrapped_begin, untrapped_end, __restore_rt\n"
-    ".hidden real_call, switch_stack, load_registers, untrapped_begin, untrapped_end, __restore_rt\n"
-    ".hidden memcpy, memset, strlen\n"
-    "untrapped_begin: nop\n"
-    "real_call: .cfi_startproc\n"
-    "  mov 8(%rsp), %rax; mov %rcx, %r10; syscall; ret\n"
-    "  .cfi_endproc; nop\n"
-    "__restore_rt: movq $15, %rax; syscall; hlt\n"
-    "untrapped_end: nop\n"
-    "switch_stack:\n"
-    "  .irp name, rbx, rbp, r12, r13, r14, r15\n push %\\name\n .endr\n"
-    "  rdfsbase %rcx; push %rcx\n"
-    "  push %rcx; stmxcsr (%rsp); fnstcw 4(%rsp)\n"
-    "  mov %rsp, (%rdi); mov %rsi, %rsp\n"
-    "  ldmxcsr (%rsp); fldcw 4(%rsp); pop %rcx\n"
-    "  pop %rcx; wrfsbase %rcx\n"
-    "  .irp name, r15, r14, r13, r12, rbp, rbx\n pop %\\name\n .endr\n"
-    "  ret\n"
-    "load_registers: mov %rdi, %rax\n"
-    "  .irp name, r8, r9, r10, r11, r12, r13, r14, r15, rdi, rsi, rbp, rbx, rdx, rcx, rcx, rsp, rcx\n"
-    "    mov (%rax), %\\name; add $8, %rax\n"
-    "  .endr\n"
-    "  xor %eax, %eax; jmp *%rcx\n"
-    ".popsection\n");
+Gate gate = {gate_call, gate_clone, signal_return, gate_begin, gate_end};
+long page_bytes;
 
 long pass(Call* call) {
   const Argument* a = call->a;
-  return real_call(a[0].n, a[1].n, a[2].n, a[3].n, a[4].n, a[5].n, call->number);
-}
-
-bool trap_system_calls(void) {
-  return REAL(prctl, PR_SET_SYSCALL_USER_DISPATCH, PR_SYS_DISPATCH_ON, untrapped_begin,
-              (uintptr_t)untrapped_end - (uintptr_t)untrapped_begin) == 0;
+  return gate.call(a[0].n, a[1].n, a[2].n, a[3].n, a[4].n, a[5].n, call->number);
 }
 
 // Nothing is ever really blocked, because a blocked SIGSYS ends the process.
 void set_real_handler(int signal, uintptr_t handler) {
   enum { kHasRestorer = 0x04000000 };
   const uintptr_t action[] = {handler, SA_SIGINFO | SA_NODEFER | SA_ONSTACK | SA_RESTART | kHasRestorer,
-                              (uintptr_t)signal_return, 0};
+                              (uintptr_t)gate.signal_return, 0};
   REAL(rt_sigaction, signal, action, NULL, sizeof(uint64_t));
-}
-
-// A write through /proc/self/mem leaves the mappings as they are, and reaches sealed ones too. Since
-// Linux 7.1 the kernel forbids it by default.
-long patch_code(Patch patch) {
-  const long memory = REAL(open, "/proc/self/mem", O_RDWR);
-  int done = 0;
-  while (done < patch.count &&
-         REAL(pwrite64, memory, patch.bytes, patch.size, patch.places[done]) == patch.size)
-    ++done;
-  REAL(close, memory);
-  if (done == patch.count) return 0;
-  const long begin = (long)(patch.begin != NULL ? patch.begin : patch.places[done]) & -kPage_bytes;
-  const long end = (long)(patch.end != NULL ? patch.end : patch.places[patch.count - 1] + patch.size);
-  // The code stays executable, because a hardened kernel would not give that right back.
-  const long result = REAL(mprotect, begin, end - begin, patch.protection | PROT_WRITE);
-  if (result != 0) return result;
-  for (; done < patch.count; ++done) memcpy((void*)patch.places[done], patch.bytes, patch.size);
-  return REAL(mprotect, begin, end - begin, patch.protection);
 }
 
 void hold_watchdog(bool holds) {
   const uint64_t set = (uint64_t)1 << (SIGVTALRM - 1);
   REAL(rt_sigprocmask, holds ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL, sizeof set);
-}
-
-void* prepare_stack(char* top, uintptr_t tls, void (*entry)(void)) {
-  const uintptr_t default_float_modes = 0x037f00001f80;
-  uintptr_t* frame = (uintptr_t*)((uintptr_t)top & ~(uintptr_t)15) - 32;
-  frame[0] = default_float_modes;
-  frame[1] = tls;
-  frame[8] = (uintptr_t)entry;
-  return frame;
-}
-
-uintptr_t current_tls(void) {
-  uintptr_t tls = 0;
-  __asm__ volatile("rdfsbase %0" : "=r"(tls));
-  return tls;
-}
-
-void* memcpy(void* to, const void* from, size_t size) {
-  void* cursor = to;
-  __asm__ volatile("rep movsb" : "+D"(cursor), "+S"(from), "+c"(size) : : "memory");
-  return to;
-}
-
-void* memset(void* to, int byte, size_t size) {
-  void* cursor = to;
-  __asm__ volatile("rep stosb" : "+D"(cursor), "+c"(size) : "a"(byte) : "memory");
-  return to;
 }
 
 size_t strlen(const char* text) {

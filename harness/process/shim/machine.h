@@ -3,21 +3,32 @@
 #pragma once
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
-#include <sys/syscall.h>
-#include <ucontext.h>
+
+#include "harness/process/protocol.h"
+
+#ifdef __aarch64__
+#include "aarch64/abi.h"
+#else
+#include "x86_64/abi.h"
+#endif
 
 #define WT_INTERPOSE __attribute__((visibility("default")))
 #define COUNT_OF(array) ((int)(sizeof(array) / sizeof *(array)))
-// Makes a real system call, which returns an error as a negative number.
+// Makes a real system call, which returns an error as a negative number. A call that this processor lacks
+// does not compile.
 #define REAL(name, ...) REAL_PADDED(SYS_##name, __VA_ARGS__, 0, 0, 0, 0, 0, 0)
-#define REAL_PADDED(number, a, b, c, d, e, f, ...) \
-  real_call((long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f), number)
+#define REAL_PADDED(number, a, b, c, d, e, f, ...)    \
+  ((void)sizeof(char[kShimRealCalls - 1 - (number)]), \
+   gate.call((long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f), number))
 
-enum { kPage_bytes = 4096 };
+// The simulated disk and pipes have this unit. The size of a page is a multiple of it.
+enum { kBlock_bytes = 4096 };
+extern long page_bytes;
 
 typedef union {
   long n;
@@ -35,34 +46,21 @@ typedef struct {
 } Call;
 typedef long Handler(Call* call);
 
-long real_call(long a, long b, long c, long d, long e, long f, long number);
+// The only code whose system calls are not trapped. Below the loader, the shim uses the loader's.
+typedef struct {
+  long (*call)(long a, long b, long c, long d, long e, long f, long number);
+  long (*clone)(long flags, void* stack, void (*enter_child)(void));
+  const char *signal_return, *begin, *end;
+  bool has_filter;  // A seccomp filter traps all other code.
+} Gate;
+extern Gate gate;
+
 Handler pass;
-// From now on every system call but those of real_call() raises SIGSYS. A fork and an exec end that.
-bool trap_system_calls(void);
 // The handler may also be SIG_DFL.
 void set_real_handler(int signal, uintptr_t handler);
 
-// The same bytes for each of some places, which lie in one mapping and in ascending order.
-typedef struct {
-  const unsigned char* const* places;
-  int count;
-  const void* bytes;
-  long size;
-  int protection;           // That of the mapping.
-  const void *begin, *end;  // The whole mapping, if the kernel cannot split it.
-} Patch;
-// Returns 0, or an error.
-long patch_code(Patch patch);
-
 // Keeps the watchdog's real signal away, or admits it again.
 void hold_watchdog(bool holds);
-
-void switch_stack(void** from, void* to);
-// Returns a stack pointer for switch_stack() that calls `entry` with this TLS.
-void* prepare_stack(char* top, uintptr_t tls, void (*entry)(void));
-uintptr_t current_tls(void);
-// Continues behind a system call that has returned 0.
-_Noreturn void load_registers(const greg_t* registers);
 
 // Returns what follows the prefix, or null.
 const char* after_prefix(const char* text, const char* prefix);

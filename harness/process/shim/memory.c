@@ -5,8 +5,8 @@
 #include "descriptors.h"
 
 enum { kHeap_mib = 1024, kSmallestClass = 8, kReadWrite = PROT_READ | PROT_WRITE };
-static const long kHeap_offset = (sizeof(Tree) / kPage_bytes + 1) * kPage_bytes;
-static const long kTree_bytes = (sizeof(Tree) / kPage_bytes + 1) * kPage_bytes + ((long)kHeap_mib << 20);
+static const long kHeap_offset = (sizeof(Tree) / kBlock_bytes + 1) * kBlock_bytes;
+static const long kTree_bytes = (sizeof(Tree) / kBlock_bytes + 1) * kBlock_bytes + ((long)kHeap_mib << 20);
 
 // --- the tree ---
 
@@ -32,7 +32,7 @@ static void copy_to_file(int file, const void* begin, const void* end) {
 }
 
 static void move_descriptor(long from, int to) {
-  REAL(dup2, from, to);
+  REAL(dup3, from, to);
   REAL(close, from);
 }
 
@@ -52,7 +52,7 @@ int copy_tree(void) {
 }
 
 void join_tree(int copy) {
-  REAL(dup2, copy, kTreeDescriptor);
+  REAL(dup3, copy, kTreeDescriptor);
   map_at_tree(MAP_SHARED | MAP_FIXED, kTreeDescriptor);
 }
 
@@ -181,7 +181,7 @@ static int attachments_of(const Segment* segment) {
 static void remove_unused_segments(void) {
   for (Segment* segment = tree->segments; segment < tree->segments + kMaxSegments; ++segment) {
     if (!segment->is_removed || attachments_of(segment) > 0) continue;
-    REAL(unlink, file_of(segment));
+    REAL(unlinkat, AT_FDCWD, file_of(segment));
     *segment = (Segment){0};
   }
 }
@@ -207,7 +207,7 @@ long on_shmget(Call* call) {
   Segment* segment = find_segment(0);
   if (segment == NULL) give_up(problem_limit, kMaxSegments, "segments of shared memory");
   *segment = (Segment){tree->setup.pid + tree->last_segment++, key, flags & 0777, me->pid, size, false};
-  const long file = REAL(open, file_of(segment), O_RDWR | O_CREAT | O_TRUNC, 0600);
+  const long file = REAL(openat, AT_FDCWD, file_of(segment), O_RDWR | O_CREAT | O_TRUNC, 0600);
   REAL(ftruncate, file, size);
   REAL(close, file);
   return segment->id;
@@ -218,7 +218,7 @@ long on_shmat(Call* call) {
   if (segment == NULL) return -EINVAL;
   if ((me->segments & bit_of_segment(segment)) != 0)
     give_up(problem_operation, segment->id, "a second attachment of the segment");
-  const long file = REAL(open, file_of(segment), O_RDWR);
+  const long file = REAL(openat, AT_FDCWD, file_of(segment), O_RDWR);
   const long address =
       REAL(mmap, call->a[1].p, segment->size, (call->a[2].i & SHM_RDONLY) != 0 ? PROT_READ : kReadWrite,
            MAP_SHARED | (call->a[1].p != NULL ? MAP_FIXED_NOREPLACE : 0), file);

@@ -14,6 +14,10 @@ enum { kMostLinks = 40, kLongestPath_bytes = PATH_MAX - kShimPath_bytes };
 // A merged folder has entries of the user and of the run. The user has let an outside path through.
 enum Layer { layer_user, layer_merged, layer_copy, layer_run, layer_outside };
 
+static long status_of_link(const char* path, struct stat* status) {
+  return REAL(newfstatat, AT_FDCWD, path, status, AT_SYMLINK_NOFOLLOW);
+}
+
 static const char* in_run(const char* part, const char* path) {
   static char result[2 * PATH_MAX];
   return format_text(result, sizeof result, "%s/%s%s", tree->paths.folder, part, path);
@@ -29,11 +33,11 @@ bool has_overlay(void) {
 }
 
 static bool has_claims(void) {
-  return tree->is_instance && REAL(access, in_run(WT_OVERLAY_CLAIMS, ""), F_OK) == 0;
+  return tree->is_instance && REAL(faccessat, AT_FDCWD, in_run(WT_OVERLAY_CLAIMS, ""), F_OK) == 0;
 }
 
 static bool has_logs(void) {
-  return REAL(access, tree->paths.logs, F_OK) == 0;
+  return REAL(faccessat, AT_FDCWD, tree->paths.logs, F_OK) == 0;
 }
 
 static enum Layer layer_without_claims(const char* path) {
@@ -48,7 +52,7 @@ static enum Layer layer_without_claims(const char* path) {
 static enum Layer layer_of(const char* path) {
   struct stat claim;
   if (layer_without_claims(path) != layer_user) return layer_without_claims(path);
-  const long result = REAL(lstat, in_run(WT_OVERLAY_CLAIMS, path), &claim);
+  const long result = status_of_link(in_run(WT_OVERLAY_CLAIMS, path), &claim);
   if (result != 0) return result == -ENOTDIR ? layer_copy : layer_user;
   return S_ISDIR(claim.st_mode) ? layer_merged : layer_copy;
 }
@@ -64,7 +68,7 @@ const char* copy_of_inode(const struct stat* status) {
   char name[48];
   const char* path = in_run(WT_OVERLAY_INODES, format_text(name, sizeof name, "/%d-%d", (long)status->st_dev,
                                                            (long)status->st_ino));
-  return REAL(access, path, F_OK) == 0 ? path : NULL;
+  return REAL(faccessat, AT_FDCWD, path, F_OK) == 0 ? path : NULL;
 }
 
 void take_inode_of_original(struct stat* status) {
@@ -72,7 +76,7 @@ void take_inode_of_original(struct stat* status) {
   struct stat linked;
   if (!S_ISREG(status->st_mode) || status->st_nlink < 2) return;
   const char* link = in_run(WT_OVERLAY_INODES, format_text(name, sizeof name, "/%d", (long)status->st_ino));
-  if (REAL(stat, link, &linked) != 0 || linked.st_ino != status->st_ino) return;
+  if (REAL(newfstatat, AT_FDCWD, link, &linked) != 0 || linked.st_ino != status->st_ino) return;
   uint64_t* number = &status->st_dev;
   status->st_dev = status->st_ino = 0;
   for (const char* letter = target_of(link); *letter != 0; ++letter) {
@@ -107,11 +111,11 @@ static void look(Walk* walk, bool may_be_claimed) {
   const char* path = walk->path[0] == 0 ? "/" : walk->path;
   walk->layer = may_be_claimed && walk->has_claims ? layer_of(path) : layer_without_claims(path);
   const bool is_log = walk->layer == layer_user && walk->has_logs &&
-                      REAL(lstat, among_logs(path), &walk->status) == 0 && !S_ISDIR(walk->status.st_mode);
+                      status_of_link(among_logs(path), &walk->status) == 0 && !S_ISDIR(walk->status.st_mode);
   if (is_log) path = among_logs(path);
   if (walk->layer == layer_copy) path = in_run(WT_OVERLAY_COPIES, path);
   join_text(walk->real_path, sizeof walk->real_path, path, "");
-  walk->error = is_log && S_ISLNK(walk->status.st_mode) ? -ENOENT : REAL(lstat, path, &walk->status);
+  walk->error = is_log && S_ISLNK(walk->status.st_mode) ? -ENOENT : status_of_link(path, &walk->status);
 }
 
 // Nothing in the run's folder is claimed, so a path there need not start at the root. Returns the rest.
@@ -132,7 +136,7 @@ static long step(Walk* walk, const char* name, long size) {
   const long end = (long)strlen(walk->path);
   if (walk->error != 0 || !S_ISDIR(walk->status.st_mode)) return walk->error != 0 ? walk->error : -ENOTDIR;
   if (tree->real_user != 0 && walk->layer == layer_merged &&
-      REAL(access, in_run(WT_OVERLAY_COPIES, walk->path), X_OK) == -EACCES)
+      REAL(faccessat, AT_FDCWD, in_run(WT_OVERLAY_COPIES, walk->path), X_OK) == -EACCES)
     return -EACCES;
   if (size <= 2 && name[0] == '.' && name[size - 1] == '.') {
     if (size == 2) go_up(walk);
@@ -149,7 +153,8 @@ static long step(Walk* walk, const char* name, long size) {
 // Only the kernel can follow a link in /proc to a file without a name, which is nobody's data.
 static bool leads_to_nameless_file(const Walk* walk) {
   struct stat status;
-  return below(walk->path, "/proc") != NULL && REAL(stat, walk->path, &status) == 0 && status.st_nlink == 0;
+  return below(walk->path, "/proc") != NULL && REAL(newfstatat, AT_FDCWD, walk->path, &status) == 0 &&
+         status.st_nlink == 0;
 }
 
 // Returns 0 once the walk stands at the last name, even if that does not exist.
@@ -211,12 +216,12 @@ static long check_foreign_rights(const Walk* walk, int use) {
   if (tree->real_user == 0 || is_in_working_folder(walk->path)) return 0;
   const bool is_foreign = walk->error == 0 && !is_own(&walk->status);
   if (walk->error == 0 && (use & use_entry) == 0) {
-    if (!is_foreign || REAL(access, walk->real_path, W_OK) != -EACCES) return 0;
+    if (!is_foreign || REAL(faccessat, AT_FDCWD, walk->real_path, W_OK) != -EACCES) return 0;
     return (use & use_attributes) != 0 ? -EPERM : -EACCES;
   }
   join_text(parent, base_name(walk->path) - walk->path + 1, walk->path, "");
-  if (REAL(stat, parent, &of_parent) != 0 || is_own(&of_parent)) return 0;
-  if (REAL(access, parent, W_OK) == -EACCES) return -EACCES;
+  if (REAL(newfstatat, AT_FDCWD, parent, &of_parent) != 0 || is_own(&of_parent)) return 0;
+  if (REAL(faccessat, AT_FDCWD, parent, W_OK) == -EACCES) return -EACCES;
   return is_foreign && (of_parent.st_mode & S_ISVTX) != 0 ? -EPERM : 0;
 }
 
@@ -249,7 +254,7 @@ static bool is_log(const Walk* walk, int use) {
   if ((use & use_log) == 0 || (walk->error == 0 ? !S_ISREG(walk->status.st_mode) : (use & use_creation) == 0))
     return false;
   return walk->layer != layer_copy || !is_in_working_folder(walk->path) ||
-         (REAL(lstat, in_run(WT_OVERLAY_CLAIMS, walk->path), &claim) == 0 && claim.st_size > 0);
+         (status_of_link(in_run(WT_OVERLAY_CLAIMS, walk->path), &claim) == 0 && claim.st_size > 0);
 }
 
 static uint64_t log_key_of(const Walk* walk) {
@@ -334,7 +339,9 @@ void take_status_of_merged_folder(int folder, const char* path, struct stat* sta
   struct stat of_copy;
   if (!has_overlay() || !has_claims()) return;
   if (path[0] != '/') path = target_of(folder == AT_FDCWD ? "/proc/self/cwd" : link_of(folder));
-  if (layer_of(path) != layer_merged || REAL(stat, in_run(WT_OVERLAY_COPIES, path), &of_copy) != 0) return;
+  if (layer_of(path) != layer_merged ||
+      REAL(newfstatat, AT_FDCWD, in_run(WT_OVERLAY_COPIES, path), &of_copy) != 0)
+    return;
   status->st_mtim = status->st_ctim = of_copy.st_mtim;
   status->st_nlink = 1;  // As in overlayfs, this tells `find` not to count on the number of subfolders.
   if (!is_own(status)) return;
@@ -363,10 +370,11 @@ void merge_claimed_entries(Buffer* entries, int descriptor) {
   static char folder[PATH_MAX];
   if (!has_overlay()) return;
   join_text(folder, sizeof folder, target_of(link_of(descriptor)), "");
-  if (layer_of(folder) == layer_user && REAL(access, among_logs(folder), F_OK) != 0) return;
+  if (layer_of(folder) == layer_user && REAL(faccessat, AT_FDCWD, among_logs(folder), F_OK) != 0) return;
   if (folder[1] == 0) folder[0] = 0;
   keep_entries(entries, 0, folder, false);
-  const long copies = REAL(open, in_run(WT_OVERLAY_COPIES, folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const long copies =
+      REAL(openat, AT_FDCWD, in_run(WT_OVERLAY_COPIES, folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (copies < 0) return;
   const long begin = entries->end;
   append_entries(entries, (int)copies);

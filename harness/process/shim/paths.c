@@ -25,7 +25,7 @@ const char* link_of(long descriptor) {
 
 const char* target_of(const char* link) {
   static char target[PATH_MAX];
-  target[larger(0, REAL(readlink, link, target, sizeof target - 1))] = 0;
+  target[larger(0, REAL(readlinkat, AT_FDCWD, link, target, sizeof target - 1))] = 0;
   return target;
 }
 
@@ -67,6 +67,9 @@ static Location locate_in_process(Process* process, const char* entry) {
   if (after_prefix(entry, "/cwd/") != NULL && process != &launcher && has_overlay())
     location.place = place_outside;
   if (is_same_text(entry, "/exe") && process->static_program[0] != 0) location.path = process->static_program;
+  if (is_same_text(entry, "/exe") && location.path == NULL && has_loader() && process != &launcher)
+    location.path = format_text(next_buffer(), kBuffer_bytes, "/proc/%d/fd/%d", (long)process->real_pid,
+                                (long)kShimProgramFile);
   for (int i = 0; i < COUNT_OF(kReal) && location.path == NULL && descriptor < kShimChannel; ++i) {
     if (below(entry, kReal[i]) != NULL && process != &launcher)
       location.path = format_text(next_buffer(), kBuffer_bytes, "/proc/%d%s", (long)process->real_pid, entry);
@@ -144,7 +147,8 @@ Location locate(int folder, const char* path) {
 static bool is_harmless_look(const char* path) {
   const char* name = after_prefix(path, WT_RUN_FOLDER "/");
   if (me->traits.runtime == runtime_shell && (is_same_text(path, ".") || name == base_name(path)))
-    return REAL(access, locate(AT_FDCWD, path).path, F_OK) == 0;  // A snapshot lacks the folders of others.
+    return REAL(faccessat, AT_FDCWD, locate(AT_FDCWD, path).path, F_OK) ==
+           0;  // A snapshot lacks the folders of others.
   return path[0] == 0 || after_prefix(path, ".hotspot") != NULL;
 }
 

@@ -37,7 +37,7 @@ static const char* describe_descriptor(char* text, size_t capacity, const Locati
   if (object == NULL) return NULL;
   if (object->kind != kind_file)
     return format_text(text, capacity, "pos:\t0\nflags:\t%s\n", in_base(flags, 8, 8, object->flags));
-  const long file = REAL(open, location->path, O_RDONLY);
+  const long file = REAL(openat, AT_FDCWD, location->path, O_RDONLY);
   const long size = REAL(read, file, text, capacity - 1);
   REAL(close, file);
   long end = 0;

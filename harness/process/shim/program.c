@@ -1,7 +1,7 @@
 // How a program comes under control: at its start, after an exec, or loaded by the shim.
-#include <asm/hwcap2.h>
 #include <linux/limits.h>
 #include <stdio.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -72,8 +72,9 @@ static _Noreturn void replace_program(const Message* response) {
 static const char* path_for_exec(const char* given, const char* real_path) {
   struct stat one, other;
   const char* plain = locate(AT_FDCWD, given).path;
-  const bool is_same = REAL(stat, plain, &one) == 0 && REAL(stat, real_path, &other) == 0 &&
-                       one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+  const bool is_same = REAL(newfstatat, AT_FDCWD, plain, &one) == 0 &&
+                       REAL(newfstatat, AT_FDCWD, real_path, &other) == 0 && one.st_dev == other.st_dev &&
+                       one.st_ino == other.st_ino;
   return is_same ? plain : real_path;
 }
 
@@ -84,9 +85,9 @@ long on_execve(Call* call) {
   if (location.is_settled) return location.result;
   const char* program = path_for_exec(call->a[0].p, location.path);
   struct stat status;
-  const long result = REAL(stat, program, &status);
+  const long result = REAL(newfstatat, AT_FDCWD, program, &status);
   if (result != 0) return result;
-  if (!S_ISREG(status.st_mode) || REAL(access, program, X_OK) != 0) return -EACCES;
+  if (!S_ISREG(status.st_mode) || REAL(faccessat, AT_FDCWD, program, X_OK) != 0) return -EACCES;
   share_tree();
   Buffer text = {0};
   append_words(&text, (char*[]){(char*)target_of("/proc/self/cwd"), (char*)program, call->a[0].p, NULL});
@@ -106,13 +107,20 @@ long on_execve(Call* call) {
 
 // --- the start ---
 
+void fail_loading(long error) {
+  static const char kComplaint[] = "The simulation cannot load the program at fixed addresses.\n";
+  if (me != NULL) give_up(problem_operation, error, "a static program whose loading fails with the error");
+  REAL(write, 2, kComplaint, sizeof kComplaint - 1);
+  for (;;) REAL(exit_group, 126);
+}
+
 // With the base UINTPTR_MAX, the segments' own address tells it.
 static void note_segments(uintptr_t base, const Elf64_Phdr* segments, long count) {
   for (const Elf64_Phdr* segment = segments; segment < segments + count; ++segment) {
     if (segment->p_type == PT_PHDR && base == UINTPTR_MAX) base = (uintptr_t)segments - segment->p_vaddr;
     if (segment->p_type != PT_LOAD || base == UINTPTR_MAX) continue;
     const char* begin = (const char*)(base + segment->p_vaddr);
-    if ((segment->p_flags & PF_X) != 0) add_code((const unsigned char*)begin, (long)segment->p_filesz);
+    if ((segment->p_flags & PF_X) != 0) add_code(begin, (long)segment->p_filesz);
     if (segment->p_memsz > segment->p_filesz)
       note_go_globals(begin + segment->p_filesz, begin + segment->p_memsz);
   }
@@ -138,10 +146,8 @@ static void plant_tree(const char* program) {
 }
 
 static void take_control(void) {
-  if ((*auxiliary(AT_HWCAP2) & HWCAP2_FSGSBASE) == 0)
-    give_up(problem_machine, 0, "the processor or the kernel does not offer the FSGSBASE instructions");
   struct stat tasks;
-  if (REAL(stat, "/proc/self/task", &tasks) == 0 && tasks.st_nlink > 3)
+  if (REAL(newfstatat, AT_FDCWD, "/proc/self/task", &tasks) == 0 && tasks.st_nlink > 3)
     give_up(problem_operation, (long)tasks.st_nlink - 3,
             "threads that started before the simulation, in all");
   self = tree->running;
@@ -150,15 +156,8 @@ static void take_control(void) {
   if (me->traits.hides_user) hide_user();
   if (*auxiliary(AT_SYSINFO_EHDR) != 0) redirect_vdso((const Elf64_Ehdr*)*auxiliary(AT_SYSINFO_EHDR));
   start_signals();
-  allow_shortcuts();
+  control_processor();
   control_process();
-}
-
-// The dynamic linker has taken glibc's guards of the stack and of pointers from real random bytes. Copies of
-// them end up in padding, and so in files.
-static void seed_guards(void) {
-  enum { kGuards_offset = 0x28 };
-  fill_random((char*)current_tls() + kGuards_offset + 1, kSeed_bytes - 1);
 }
 
 // The output is no terminal, but its lines must appear as they come. A sanitizer cannot take calls of libc
@@ -186,7 +185,11 @@ __attribute__((constructor)) static void start_shim(int count, char** arguments,
   first_environment = environment;
   if (REAL(fcntl, kShimChannel, F_GETFD) < 0) return;
   find_auxiliary_vector(environment);
-  fix_addresses(arguments, environment);
+  adopt_gate_of_loader();
+  if (fix_addresses(arguments, environment)) {
+    const uintptr_t entry = load_dynamic_program("/proc/self/exe", MAP_FIXED);
+    enter_program(copy_stack(arguments), entry);
+  }
   if (map_tree()) {
     me = tree->running->process;
     free_buffer(&tree->exec_text);
@@ -195,13 +198,12 @@ __attribute__((constructor)) static void start_shim(int count, char** arguments,
     plant_tree(count > 0 ? arguments[0] : "");
   }
   const bool is_static = me->static_program[0] != 0;
-  const uintptr_t base = is_static ? load_static_program() : UINTPTR_MAX;
+  const uintptr_t base = is_static ? load_static_program(me->static_program) : UINTPTR_MAX;
   note_segments(base, (const Elf64_Phdr*)*auxiliary(AT_PHDR), (long)*auxiliary(AT_PHNUM));
   if (me->traits.runtime == runtime_python) give_python_a_heap(arguments, environment);
   if (me->traits.runtime == runtime_python && !me->traits.is_sanitized && !is_static) wrap_python_locks();
   if (me->traits.runtime == runtime_go) note_go_environment(environment);
   take_control();
-  seed_guards();
   const bool is_compiled = me->traits.runtime == runtime_native || me->traits.runtime == runtime_go;
   // Most compiled programs below a launcher are its tools. Go seeds itself before any call that would tell.
   const bool is_service = me == first_process || me->traits.runtime == runtime_go || me->traits.is_sanitized;

@@ -96,7 +96,7 @@ static void* take_block(void* context, size_t size) {
     free_lists[size_class] = *block;
     return block;
   }
-  if (size_class >= kReleasedClass) heap_used_bytes += -heap_used_bytes & (kPage_bytes - 1);
+  if (size_class >= kReleasedClass) heap_used_bytes += -heap_used_bytes & (page_bytes - 1);
   if (heap_used_bytes + (1L << size_class) > kHeap_bytes) return malloc(size);
   block = (void**)(kHeap + heap_used_bytes + kHeader_bytes);
   heap_used_bytes += 1L << size_class;
@@ -111,8 +111,7 @@ static void return_block(void* context, void* block) {
   }
   const long size_class = *class_of_block(block);
   if (size_class >= kReleasedClass)
-    REAL(madvise, (char*)class_of_block(block) + kPage_bytes, (1L << size_class) - kPage_bytes,
-         MADV_DONTNEED);
+    REAL(madvise, (char*)class_of_block(block) + page_bytes, (1L << size_class) - page_bytes, MADV_DONTNEED);
   *(void**)block = free_lists[size_class];
   free_lists[size_class] = block;
 }
@@ -123,14 +122,14 @@ static void* take_cleared_block(void* context, size_t count, size_t size) {
   void* block = take_block(context, size);
   if (block == NULL) return NULL;
   const bool is_released = is_in_heap(block) && *class_of_block(block) >= kReleasedClass;
-  return memset(block, 0, is_released ? kPage_bytes : size);
+  return memset(block, 0, is_released ? (size_t)page_bytes : size);
 }
 
 static void* resize_block(void* context, void* block, size_t size) {
   if (block == NULL) return take_block(context, size);
   if (!is_in_heap(block)) return realloc(block, size == 0 ? 1 : size);
   const size_t capacity = (1L << *class_of_block(block)) - kHeader_bytes;
-  if (size <= capacity && (size > capacity / 4 || capacity < kPage_bytes)) return block;
+  if (size <= capacity && (size > capacity / 4 || capacity < kBlock_bytes)) return block;
   void* moved = take_block(context, size);
   if (moved == NULL) return NULL;
   memcpy(moved, block, size < capacity ? size : capacity);
@@ -200,7 +199,7 @@ void level_libc_heap(void) {
   }
   const uintptr_t end = (uintptr_t)sbrk(0) - mallinfo2().keepcost;
   for (long rest = (long)((-end - kPiece_bytes) % kRounding_bytes) + kPiece_bytes; rest > 0;) {
-    const long piece = rest < 2L * kPiece_bytes - kPage_bytes ? rest : kPiece_bytes - kPage_bytes;
+    const long piece = rest < 2L * kPiece_bytes - kBlock_bytes ? rest : kPiece_bytes - kBlock_bytes;
     if (malloc(piece - sizeof(size_t)) == NULL) return;
     rest -= piece;
   }

@@ -10,9 +10,8 @@
 
 // A handler returns the negative of this for EINTR, if SA_RESTART applies to its call.
 enum { kRestartable = 512 };
-enum { kSystemCall_bytes = 2 };
 // The processes of a tree have its memory, and the two ends of a socket pair that carries real descriptors.
-enum { kTreeDescriptor = kShimLibrary + 1, kCourierIn, kCourierOut };
+enum { kTreeDescriptor = kShimProgramFile + 1, kCourierIn, kCourierOut };
 
 extern Process* me;
 extern Thread* self;  // It is null while the shim is not in control.
@@ -193,6 +192,8 @@ int64_t deadline_after(const struct timespec* duration);
 int64_t deadline_at(int clock, const struct timespec* time);
 struct timespec time_until(int64_t deadline_ns);
 struct timespec wall_time(void);
+// The processor's counter has one tick for each nanosecond.
+int64_t read_counter(void);
 void redirect_vdso(const Elf64_Ehdr* vdso);
 Handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_getcpu, on_sleep;
 
@@ -222,14 +223,17 @@ void finish_call(Call* call, long result);
 // These two surround each change of the stack.
 void leave_signal_stack(void);
 void install_signal_stack(void);
+// The first keeps the frame of a new thread's first call off its own stack, and that call needs the second.
+void lend_signal_stack(void);
+void return_signal_stack(ucontext_t* context);
 Handler on_sigaction, on_sigprocmask, on_sigpending, on_sigsuspend, on_sigtimedwait, on_sigaltstack, on_kill,
     on_thread_kill;
 
 // --- lock_sites.c ---
 
 // Takes the machine code of the main program.
-void add_code(const unsigned char* begin, long size);
-bool is_main_code(const unsigned char* instruction);
+void add_code(const void* begin, long size);
+bool is_main_code(const void* instruction);
 void find_lock_sites(void);
 void arm_lock_sites(void);
 // Returns false if the fault is not that of a lock site.
@@ -323,10 +327,16 @@ void find_auxiliary_vector(char** environment);
 uint64_t* auxiliary(uint64_t type);
 // Nothing can be preloaded into a static program, so another was started with its arguments. Returns its
 // base.
-uintptr_t load_static_program(void);
-_Noreturn void enter_program(char** arguments, uintptr_t entry);
-// Starts the program anew if WT_RELOAD_VARIABLE asks for that.
-void fix_addresses(char** arguments, char** environment);
+uintptr_t load_static_program(const char* path);
+// Also loads the dynamic linker, and returns its entry. `placement` is the flag of mmap for fixed addresses.
+uintptr_t load_dynamic_program(const char* path, int placement);
+// Returns whether WT_RELOAD_VARIABLE has asked for that. The program must then be loaded, with a copy of the
+// stack.
+bool fix_addresses(char** arguments, char** environment);
+// Returns the new arguments.
+char** copy_stack(char** arguments);
+// The shim and the loader each define it.
+_Noreturn void fail_loading(long error);
 // Returns the flag with which mmap places memory in the range above.
 int placement_of_own_memory(void);
 Handler on_brk;
@@ -337,10 +347,26 @@ Handler on_execve;
 long perform_call(Call* call);
 void on_system_call(int signal, siginfo_t* info, void* context);
 
-// --- shortcuts.c ---
+// --- trap.c ---
 
-void allow_shortcuts(void);
-void add_shortcut(const Call* call);
+void adopt_gate_of_loader(void);
+bool has_loader(void);
+// From now on every system call but those of the gate raises SIGSYS. Each new process and program calls it.
+void trap_system_calls(void);
+
+// --- patching.c ---
+
+// The same bytes for each of some places, which lie in one mapping and in ascending order.
+typedef struct {
+  const Code* const* places;
+  int count;
+  const void* bytes;
+  long size;
+  int protection;           // That of the mapping.
+  const void *begin, *end;  // The whole mapping, if the kernel cannot split it.
+} Patch;
+// Returns 0, or an error.
+long patch_code(Patch patch);
 
 // --- waits.c ---
 

@@ -1,5 +1,4 @@
 // Signals. Masks and handlers exist only here, and a handler runs at the end of a system call.
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #include "descriptors.h"
@@ -137,13 +136,12 @@ void mask_during_call(Call* call, const uint64_t* mask) {
 }
 
 void finish_call(Call* call, long result) {
-  greg_t* registers = call->context->uc_mcontext.gregs;
   const int signal = __builtin_ffsl((long)(pending_signals() & ~self->blocked_signals));
-  registers[REG_RAX] = result == -kRestartable ? -EINTR : result;
   if (result == -kRestartable &&
       (!has_handler(me, signal) || (me->actions[signal].flags & SA_RESTART) != 0)) {
-    registers[REG_RAX] = call->number;
-    registers[REG_RIP] -= kSystemCall_bytes;
+    restart_call(call);
+  } else {
+    set_result(call, result == -kRestartable ? -EINTR : result);
   }
   run_handlers(call->context);
   if (!call->restores_mask) return;
@@ -153,27 +151,13 @@ void finish_call(Call* call, long result) {
 
 // --- faults of the processor ---
 
-static bool emulate_rdtsc(greg_t* registers) {
-  const char* code = (const char*)registers[REG_RIP];
-  const char* after_rdtscp = after_prefix(code, "\x0f\x01\xf9");
-  const char* next = after_rdtscp != NULL ? after_rdtscp : after_prefix(code, "\x0f\x31");
-  if (next == NULL) return false;
-  spend(is_test() ? effort_clock : effort_call);
-  if (!is_test()) charge(kMicrosecond_ns);
-  registers[REG_RAX] = read_now() & UINT32_MAX;
-  registers[REG_RDX] = read_now() >> 32;
-  if (after_rdtscp != NULL) registers[REG_RCX] = 0;
-  registers[REG_RIP] = (greg_t)next;
-  return true;
-}
-
 static void on_processor_fault(int signal, siginfo_t* info, ucontext_t* context) {
   if (signal == SIGSEGV && info->si_code == SI_KERNEL) {
-    if (emulate_rdtsc(context->uc_mcontext.gregs)) return;
     if (pass_lock_site(context)) {
       run_handlers(context);
       return;
     }
+    if (emulate_counter(context)) return;
   }
   if (!has_handler(me, signal) || (self->blocked_signals & bit_of(signal)) != 0)
     end_process(signal, cause_own);
@@ -185,7 +169,6 @@ void start_signals(void) {
   for (int i = 0; i < COUNT_OF(kFaults); ++i) set_real_handler(kFaults[i], (uintptr_t)on_processor_fault);
   set_real_handler(SIGSYS, (uintptr_t)on_system_call);
   REAL(rt_sigprocmask, SIG_SETMASK, &(uint64_t){0}, NULL, sizeof(uint64_t));
-  REAL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
 }
 
 // --- signal stacks ---
@@ -210,6 +193,18 @@ void install_signal_stack(void) {
   if (holds_watchdog) hold_watchdog(false);
 }
 
+// One is enough, because no other thread runs before that call returns.
+static char lent_stack[kSmallestSignalStack_bytes];
+
+void lend_signal_stack(void) {
+  enum { kAutoDisarm = INT32_MIN };  // SS_AUTODISARM, which glibc's headers lack
+  REAL(sigaltstack, (&(stack_t){lent_stack, kAutoDisarm, sizeof lent_stack}));
+}
+
+void return_signal_stack(ucontext_t* context) {
+  if (context->uc_stack.ss_sp == lent_stack) context->uc_stack = usable_signal_stack();
+}
+
 static void* stack_of_handler;
 
 static void install_from_aside(void) {
@@ -222,7 +217,7 @@ static void install_from_aside(void) {
 
 // The kernel keeps a stack that is in use. Newer ones do so even at the return from a signal.
 long on_sigaltstack(Call* call) {
-  static _Alignas(16) char aside[kPage_bytes];
+  static _Alignas(16) char aside[kBlock_bytes];
   const stack_t* wanted = call->a[0].p;
   stack_t previous = self->signal_stack;
   if (previous.ss_size == 0) previous.ss_flags = SS_DISABLE;

@@ -36,11 +36,10 @@ void receive_setup(void) {
   me->real_pid = (int)REAL(getpid, 0);
 }
 
-// Neither a fork nor an exec keeps these two.
+// Neither a fork nor an exec keeps the watchdog.
 void control_process(void) {
   start_watchdog(tree->setup.spin_limit_ns);
-  if (!trap_system_calls())
-    give_up(problem_machine, 0, "the kernel lacks Syscall User Dispatch, which came with Linux 5.11");
+  trap_system_calls();
 }
 
 // --- the snapshot ---
@@ -56,7 +55,7 @@ void become_instance(void) {
   if (!can_freeze()) {
     POST(ShimTooLate, tree->forks_from_solitude);
     flush_channel();
-    for (;;) REAL(pause, 0);
+    for (;;) REAL(ppoll, NULL);
   }
   tree->now_ns += kRounding_ns - tree->now_ns % kRounding_ns;
   tree->is_instance = true;

@@ -57,8 +57,8 @@ long on_scheduling(Call* call) {
   enum { kProcessors = 0xf, kTimeSlice_ns = 100 * kMillisecond_ns };
   const Argument* a = call->a;
   const Thread* thread = a[0].i == 0 ? self : find_thread(a[0].i);
-  if (thread == NULL && a[0].i != kShimFirstPid - 1)
-    return a[0].i < 0 && call->number < SYS_sched_setaffinity ? -EINVAL : -ESRCH;
+  const bool is_of_affinity = call->number == SYS_sched_getaffinity || call->number == SYS_sched_setaffinity;
+  if (thread == NULL && a[0].i != kShimFirstPid - 1) return a[0].i < 0 && !is_of_affinity ? -EINVAL : -ESRCH;
   Process* process = thread == NULL ? first_process : thread->process;
   switch (call->number) {
     case SYS_sched_getaffinity:

@@ -14,7 +14,7 @@ static long release_other_processes(const int* futex) {
   for (int i = 0; i < tree->thread_count; ++i) {
     Thread* thread = tree->threads[i];
     if (thread->wait != wait_futex || thread->process == me || !thread->futex_is_shared ||
-        ((uintptr_t)thread->futex ^ (uintptr_t)futex) % kPage_bytes != 0)
+        ((uintptr_t)thread->futex ^ (uintptr_t)futex) % kBlock_bytes != 0)
       continue;
     wake(thread, 0);
     ++count;
@@ -180,12 +180,20 @@ void adopt_main_thread(void) {
 
 static void enter_thread(void) {
   install_signal_stack();
-  load_registers(self->first_registers);
+  load_registers(&self->first_registers);
+}
+
+// A thread that Go starts without libc calls gettid while its arguments lie below its stack pointer.
+static void enter_thread_of_go(void) {
+  install_signal_stack();
+  lend_signal_stack();
+  load_registers(&self->first_registers);
 }
 
 static Cloning cloning_of(const Call* call) {
   const Argument* a = call->a;
-  if (call->number == SYS_clone) return (Cloning){a[0].n, a[1].p, a[2].p, a[3].p, (uintptr_t)a[4].p};
+  if (call->number == SYS_clone)
+    return (Cloning){a[0].n, a[1].p, a[2].p, a[kCloneChildId_index].p, (uintptr_t)a[kCloneTls_index].p};
   if (call->number == SYS_fork) return (Cloning){.flags = SIGCHLD};
   if (call->number == SYS_vfork) return (Cloning){.flags = CLONE_VM | CLONE_VFORK | SIGCHLD};
   const struct clone_args* wish = a[0].p;
@@ -203,10 +211,11 @@ long on_clone(Call* call) {
   if (me->traits.runtime == runtime_java) wrap_java_locks();
   arm_lock_sites();
   Thread* thread = new_thread(me, next_id());
-  memcpy(thread->first_registers, call->context->uc_mcontext.gregs, sizeof(gregset_t));
-  thread->first_registers[REG_RSP] = (greg_t)cloning.stack;
+  thread->first_registers = registers_of_child(call->context, cloning.stack);
   const uintptr_t tls = (cloning.flags & CLONE_SETTLS) != 0 ? cloning.tls : current_tls();
-  thread->stack_pointer = prepare_stack(cloning.stack, tls, enter_thread);
+  const bool is_of_go =
+      kRedZone_bytes == 0 && me->traits.runtime == runtime_go && (cloning.flags & CLONE_SETTLS) == 0;
+  thread->stack_pointer = prepare_stack(cloning.stack, tls, is_of_go ? enter_thread_of_go : enter_thread);
   if ((cloning.flags & CLONE_PARENT_SETTID) != 0) *cloning.parent_id = thread->id;
   if ((cloning.flags & CLONE_CHILD_SETTID) != 0) *cloning.child_id = thread->id;
   if ((cloning.flags & CLONE_CHILD_CLEARTID) != 0) thread->clear_on_exit = cloning.child_id;

@@ -53,6 +53,12 @@ struct timespec wall_time(void) {
   return to_timespec(read_now() + tree->setup.boot_ns);
 }
 
+int64_t read_counter(void) {
+  spend(is_test() ? effort_clock : effort_call);
+  if (!is_test()) charge(kMicrosecond_ns);
+  return read_now();
+}
+
 // --- the functions of the vDSO ---
 
 // A negative id is the CPU clock of a process or a thread. Returns -1 if there is no such clock.
@@ -73,10 +79,7 @@ static long read_clock(int clock, struct timespec* time) {
   // free, because a library's initialisation would shift the first case.
   if (is_test() && clock == CLOCK_REALTIME && me->traits.runtime == runtime_python && !self->is_of_client)
     charge(kMicrosecond_ns);
-  if (has_due_signal()) {  // Only a trapped call runs handlers.
-    long number = SYS_getpid;
-    __asm__ volatile("syscall" : "+a"(number) : : "rcx", "r11", "memory");
-  }
+  if (has_due_signal()) raise_trap();  // Only a trapped call runs handlers.
   const int64_t time_ns = time_of(clock);
   if (time_ns < 0) return -EINVAL;
   *time = to_timespec(time_ns);
@@ -117,12 +120,20 @@ static long read_random(void* bytes, long size, long flags, void* state, long st
 }
 
 static uintptr_t replacement_of(const char* name) {
-  if (is_same_text(name, "__vdso_clock_gettime")) return (uintptr_t)read_clock;
-  if (is_same_text(name, "__vdso_clock_getres")) return (uintptr_t)read_resolution;
-  if (is_same_text(name, "__vdso_gettimeofday")) return (uintptr_t)read_time_of_day;
-  if (is_same_text(name, "__vdso_time")) return (uintptr_t)read_seconds;
-  if (is_same_text(name, "__vdso_getcpu")) return (uintptr_t)read_processor;
-  return is_same_text(name, "__vdso_getrandom") ? (uintptr_t)read_random : 0;
+  if (is_same_text(name, WT_VDSO_PREFIX "clock_gettime")) return (uintptr_t)read_clock;
+  if (is_same_text(name, WT_VDSO_PREFIX "clock_getres")) return (uintptr_t)read_resolution;
+  if (is_same_text(name, WT_VDSO_PREFIX "gettimeofday")) return (uintptr_t)read_time_of_day;
+  if (is_same_text(name, WT_VDSO_PREFIX "time")) return (uintptr_t)read_seconds;
+  if (is_same_text(name, WT_VDSO_PREFIX "getcpu")) return (uintptr_t)read_processor;
+  return is_same_text(name, WT_VDSO_PREFIX "getrandom") ? (uintptr_t)read_random : 0;
+}
+
+static bool has_room_for_jump(const Elf64_Sym* function, const Elf64_Sym* symbols, size_t count) {
+  for (const Elf64_Sym* other = symbols; other < symbols + count; ++other) {
+    if (other->st_value > function->st_value && other->st_value < function->st_value + kJump_bytes)
+      return false;
+  }
+  return true;
 }
 
 // Interposed symbols would miss Go, static programs and the calls inside glibc.
@@ -132,12 +143,15 @@ void redirect_vdso(const Elf64_Ehdr* vdso) {
   const Elf64_Shdr* table = sections;
   while (table->sh_type != SHT_DYNSYM) ++table;
   const Elf64_Sym* symbols = (const Elf64_Sym*)(base + table->sh_offset);
-  for (size_t i = 0; i < table->sh_size / sizeof *symbols; ++i) {
+  const size_t count = table->sh_size / sizeof *symbols;
+  for (size_t i = 0; i < count; ++i) {
     const uintptr_t target = replacement_of(base + sections[table->sh_link].sh_offset + symbols[i].st_name);
     if (target == 0) continue;
-    unsigned char jump[] = {0x48, 0xb8, [10] = 0xff, 0xe0};  // movabs $target, %rax; jmp *%rax
-    memcpy(jump + 2, &target, sizeof target);
-    const unsigned char* entry = (const unsigned char*)base + symbols[i].st_value;
+    if (!has_room_for_jump(symbols + i, symbols, count))
+      give_up(problem_machine, 0, "a function of the kernel's vDSO is too short to be replaced");
+    unsigned char jump[kJump_bytes];
+    encode_jump(jump, target);
+    const Code* entry = (const Code*)(base + symbols[i].st_value);
     if (patch_code((Patch){&entry, 1, jump, sizeof jump, PROT_READ | PROT_EXEC, vdso,
                            sections + vdso->e_shnum}) != 0)
       give_up(problem_machine, 0,

@@ -114,7 +114,7 @@ long on_timerfd_time(Call* call) {
   if (object == NULL || object->kind != kind_timer) return object == NULL ? -EBADF : -EINVAL;
   if (is_test() && call->number == SYS_timerfd_settime) {
     // The threads of Pulsar's C++ client have no names, but each sets the timer of its event loop.
-    const bool is_of_client = is_in_library(*(void**)call->context->uc_mcontext.gregs[REG_RSP], "pulsar");
+    const bool is_of_client = is_in_library(return_address(call->context), "pulsar");
     self->is_background |= is_of_client && self->has_event_loop && self->id != me->pid;
     object->timer.is_background = is_of_client || !is_foreground(self);
   }

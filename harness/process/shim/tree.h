@@ -7,7 +7,7 @@
 #include <sys/resource.h>
 
 #include "harness/process/protocol.h"
-#include "machine.h"
+#include "processor.h"
 
 #define kNever_ns INT64_MAX
 enum { kMicrosecond_ns = 1000, kMillisecond_ns = 1000000, kSecond_ns = 1000000000 };
@@ -188,7 +188,7 @@ typedef struct Thread {
   uint64_t blocked_signals, pending_signals, awaited_signals;
   stack_t signal_stack;
   char name[16];
-  gregset_t first_registers;
+  Registers first_registers;
 
   // Only the threads of a test command use the rest. timing.c explains most of it.
   uint64_t key;

@@ -38,7 +38,7 @@ static long resolve_name(const char* name, const char** full_name) {
   *full_name = name;
   if (name[0] == '@') return 0;
   const Location location = visit(AT_FDCWD, name, 0);
-  const long file = location.is_settled ? location.result : REAL(open, location.path, O_PATH);
+  const long file = location.is_settled ? location.result : REAL(openat, AT_FDCWD, location.path, O_PATH);
   if (file < 0) return file;
   *full_name = virtual_path(target_of(link_of(file)));
   REAL(close, file);
@@ -53,7 +53,8 @@ static uint64_t key_of_name(const char* full_name) {
   const char* path = in_run != NULL && is_test()
                          ? join_text(next_buffer(), PATH_MAX, tree->paths.folder, in_run)
                          : full_name;
-  if (!is_test() || full_name[0] == '@' || REAL(stat, path, &status) != 0) return hash_of_text(full_name);
+  if (!is_test() || full_name[0] == '@' || REAL(newfstatat, AT_FDCWD, path, &status) != 0)
+    return hash_of_text(full_name);
   return hash_of_file(&status);
 }
 
@@ -70,7 +71,8 @@ static Object* find_bound(const char* full_name) {
 
 static long create_socket_file(const char* name) {
   const Location location = visit(AT_FDCWD, name, use_change | use_link_itself | use_new_entry);
-  const long result = location.is_settled ? location.result : REAL(mknod, location.path, S_IFSOCK | 0777);
+  const long result =
+      location.is_settled ? location.result : REAL(mknodat, AT_FDCWD, location.path, S_IFSOCK | 0777);
   if (result != 0) return result == -EEXIST ? -EADDRINUSE : result;
   if (!has_virtual_times(location.place)) {
     warn(problem_outside_file, 0, name);

@@ -53,7 +53,7 @@ static void remove_watch(Object* watcher, int number) {
 
 void collect_file_events(Object* watcher) {
   FileEvent event;
-  const long journal = REAL(open, mark_of(0), O_RDONLY);
+  const long journal = REAL(openat, AT_FDCWD, mark_of(0), O_RDONLY);
   for (; REAL(pread64, journal, &event, sizeof event, watcher->value) == sizeof event;
        watcher->value += sizeof event) {
     for (int number = 1; watch_at(watcher, number) != NULL; ++number) {
@@ -85,9 +85,9 @@ long read_file_events(Object* watcher, const Transfer* transfer) {
 
 static void record_event(const char* path, uint32_t mask, const char* name) {
   FileEvent event = {hash_of_text(path), mask, (mask & IN_MOVE) != 0 ? (uint32_t)tree->last_serial : 0, {0}};
-  if (REAL(access, mark_of(event.path), F_OK) != 0) return;
+  if (REAL(faccessat, AT_FDCWD, mark_of(event.path), F_OK) != 0) return;
   join_text(event.name, sizeof event.name, name, "");
-  const long journal = REAL(open, mark_of(0), O_WRONLY | O_APPEND);
+  const long journal = REAL(openat, AT_FDCWD, mark_of(0), O_WRONLY | O_APPEND);
   REAL(write, journal, &event, sizeof event);
   REAL(close, journal);
   FOR_OBJECTS(watcher) {
@@ -96,7 +96,7 @@ static void record_event(const char* path, uint32_t mask, const char* name) {
 }
 
 bool is_anything_watched(void) {
-  return tree->is_instance && REAL(access, mark_of(0), F_OK) == 0;
+  return tree->is_instance && REAL(faccessat, AT_FDCWD, mark_of(0), F_OK) == 0;
 }
 
 void report_file_event(int folder, const char* path, uint32_t mask) {
@@ -134,7 +134,7 @@ long on_inotify_add_watch(Call* call) {
   become_instance();
   const Location location = visit(AT_FDCWD, call->a[1].p, follows ? 0 : use_link_itself);
   if (location.is_settled) return location.result;
-  const long file = REAL(open, location.path,
+  const long file = REAL(openat, AT_FDCWD, location.path,
                          O_PATH | (follows ? 0 : O_NOFOLLOW) | ((mask & IN_ONLYDIR) != 0 ? O_DIRECTORY : 0));
   if (file < 0) return file;
   const uint64_t path = hash_of_text(virtual_path(target_of(link_of(file))));
@@ -142,8 +142,8 @@ long on_inotify_add_watch(Call* call) {
   if ((mask & (IN_ACCESS | IN_OPEN | IN_CLOSE_NOWRITE)) != 0)
     warn(problem_ignored_argument, mask & (IN_ACCESS | IN_OPEN | IN_CLOSE_NOWRITE),
          "inotify's events of reading, with the mask");
-  REAL(mknod, mark_of(0), S_IFREG | S_IRUSR | S_IWUSR);
-  REAL(mknod, mark_of(path), S_IFREG | S_IRUSR | S_IWUSR);
+  REAL(mknodat, AT_FDCWD, mark_of(0), S_IFREG | S_IRUSR | S_IWUSR);
+  REAL(mknodat, AT_FDCWD, mark_of(path), S_IFREG | S_IRUSR | S_IWUSR);
   collect_file_events(watcher);
   watcher->timer = (Timer){.due_ns = tree->now_ns + kLookInterval_ns, .interval_ns = kLookInterval_ns};
   tree->next_timer_ns = 0;

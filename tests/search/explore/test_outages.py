@@ -234,7 +234,7 @@ def main():
     except clients.CannotBeHad as reason:
         print("skipped:", reason)
         sys.exit(77)
-    if platform.machine() != "x86_64":
+    if platform.machine() not in ("x86_64", "aarch64"):
         sys.exit(77)
     unittest.main()
 

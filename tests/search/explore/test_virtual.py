@@ -162,7 +162,7 @@ class Virtual(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if rdkafka.LIBRARY is None or platform.machine() != "x86_64":
-        print("virtual time needs librdkafka and x86-64")
+    if rdkafka.LIBRARY is None or platform.machine() not in ("x86_64", "aarch64"):
+        print("virtual time needs librdkafka, and x86-64 or aarch64")
         sys.exit(77)
     unittest.main()

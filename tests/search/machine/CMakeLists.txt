@@ -19,3 +19,12 @@ add_machine_test(order searches test_files.py Order)
 add_machine_test(postgres_versions "runtimes;registry" test_hosts.py Postgres)
 add_machine_test(dotnet "runtimes;registry" test_hosts.py Dotnet)
 add_machine_test(kernel "runtimes;registry;needs:process_billing" kernel.py)
+
+# `./dev port arm` builds these for test_arm.py.
+if(CMAKE_CROSSCOMPILING)
+  file(GLOB pulsar ${CMAKE_SYSROOT}/usr/lib/libpulsar-*.so)
+  set(example ${wavetank_SOURCE_DIR}/examples/cpp-catch2)
+  add_executable(catch2_example ${example}/shop_test.cc ${example}/timer_test.cc ${example}/race_test.cc)
+  target_link_libraries(catch2_example PRIVATE wavetank::wavetank PkgConfig::rdkafka rdkafka++ ${pulsar} rapidcheck wt_catch)
+  add_custom_target(arm_programs DEPENDS wavetank catch2_example process_tests run_inside)
+endif()

@@ -6,9 +6,9 @@ import sys
 import tempfile
 from pathlib import Path
 
+from debian_kernel import KEYRING, image_in, pack_initrd, unpack_kernel
 from machine import BUILD, PROGRAM
 
-KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 INIT = """#!/bin/sh
 export PATH=/bin
 for name in mount rm uname poweroff; do busybox ln -s busybox /bin/$name; done
@@ -23,30 +23,6 @@ poweroff -f
 """
 
 
-def newest_kernel():
-    """apt gets lists of its own, and the machine's mirror. It installs nothing."""
-    folder = BUILD / "kernel"
-    (folder / "lists/partial").mkdir(parents=True, exist_ok=True)
-    mirror = subprocess.check_output(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian"], text=True)
-    (folder / "sources.list").write_text(f"deb [signed-by={KEYRING}] {mirror.split()[0]} unstable main\n")
-    settings = [f"-o{one}" for one in (
-        f"Dir::Etc::SourceList={folder}/sources.list", "Dir::Etc::SourceParts=-", f"Dir::State::Lists={folder}/lists",
-        f"Dir::Cache={folder}", "Dir::State::Status=/dev/null", "Acquire::Languages=none")]
-    subprocess.run(["apt-get", *settings, "-qq", "update", "--error-on=any"], check=True)
-    # The image lies in the last of a chain of packages, whose length differs between releases.
-    package = "linux-image-amd64"
-    while found := re.search(r"Depends: (linux-(?:image|binary)-\d\S+)",
-                             subprocess.check_output(["apt-cache", *settings, "depends", package], text=True)):
-        package = found[1]
-    image = folder / package
-    if not image.exists():
-        with tempfile.TemporaryDirectory() as name:
-            subprocess.run(["apt-get", *settings, "-qq", "download", package], cwd=name, check=True)
-            subprocess.run(["dpkg-deb", "-x", next(Path(name).glob("*.deb")), name], check=True)
-            shutil.copy(next(path for path in Path(name).rglob("vmlinuz*") if path.is_file()), image)
-    return image
-
-
 def pack_guest(root, archive):
     for name in "bin", "proc", "dev", "tmp", "work":
         (root / name).mkdir(parents=True)
@@ -58,21 +34,19 @@ def pack_guest(root, archive):
         for library in re.findall(r"\s/(\S+) \(", libraries):
             (root / library).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy("/" + library, root / library)
-    (root / "init").write_text(INIT)
-    (root / "init").chmod(0o755)
-    subprocess.run(["cpio", "--quiet", "-o", "-Hnewc", "-O", archive], cwd=root, text=True, check=True,
-                   input="".join(f"{path.relative_to(root)}\n" for path in sorted(root.rglob("*"))))
+    pack_initrd(root, INIT, archive)
 
 
 def main():
     if not KEYRING.exists() or not all(map(shutil.which, ["qemu-system-x86_64", "busybox", "cpio", "apt-get"])):
         print("skipped: It needs Debian with qemu-system-x86, busybox-static and cpio.")
         return 77
+    image = image_in(unpack_kernel(BUILD / "kernel", "unstable", "amd64"))
     with tempfile.TemporaryDirectory() as name:
         pack_guest(Path(name, "root"), Path(name, "initrd"))
         console = subprocess.check_output(
             ["qemu-system-x86_64", "-cpu", "max", "-m", "2G", "-nographic", "-no-reboot", "-nic", "none", "-kernel",
-             newest_kernel(), "-initrd", f"{name}/initrd", "-append", "console=ttyS0 quiet panic=-1"],
+             image, "-initrd", f"{name}/initrd", "-append", "console=ttyS0 quiet panic=-1"],
             stdin=subprocess.DEVNULL, text=True, errors="replace", timeout=1500)
     print(console.replace("\x1b", ""))
     return 0 if "exit code 5 on" in console and "LOST" in console and "cannot be patched" not in console else 1

@@ -6,7 +6,7 @@ import struct
 import sys
 
 LOAD, EQUAL, RETURN, ALLOW, ERROR = 0x20, 0x15, 6, 0x7FFF0000, 0x50000
-PWRITE, PERSONALITY = 18, 135
+PWRITE, PERSONALITY = {"x86_64": (18, 135), "aarch64": (68, 92)}[os.uname().machine]
 DOCKER = [0, 8, 0x20000, 0x20008, 0xFFFFFFFF]
 # Each kind has a call, the offset of a word in seccomp_data, and the values that this may have.
 KINDS = {"docker": (PERSONALITY, 16, DOCKER),

@@ -13,6 +13,7 @@
 #include <future>
 #include <thread>
 
+#include "harness/process/processor.h"
 #include "tests/search/process/process_helpers.h"
 #include "wavetank/rapidcheck.h"
 
@@ -43,6 +44,19 @@ TEST_CASE("the seed decides random numbers, clocks, ids and the order of threads
   other.cluster.seed = 2;
   CHECK(output_of(Once(command, {}, other)) != output);
   CHECK(output_of(Once({kProbe, "threads"}, {}, other)) != output_of(Once({kProbe, "threads"})));
+}
+
+TEST_CASE("the processor's counter follows the virtual clock, also after an exec") {
+  CHECK(output_of(Once({kProbe, "exec", kProbe, "counter"})) == "60\n");
+}
+
+TEST_CASE("a program finds itself and its libraries, and only the seccomp trap has a loader") {
+  const std::string probe = fs::canonical(kProbe + std::string("_origin"));
+  CHECK(output_of(Once({probe, "identity"})) == probe + " " + probe + "\n");
+  CHECK(output_of(Once({"env", probe, "exec", "/proc/self/exe", "identity"})) == probe + " " + probe + "\n");
+  const bool has_loader =
+      output_of(Once({"sh", "-c", "grep -q wavetank-loader /proc/self/maps; echo $?"})) == "0\n";
+  CHECK(has_loader == (kHasUserDispatch == 0 || std::getenv("WT_TRAP") != nullptr));
 }
 
 TEST_CASE("pipes, epoll, timers and signals work in virtual time") {
@@ -235,7 +249,7 @@ TEST_CASE("virtual time stands still while an outside peer works") {
 // --- diagnoses ---
 
 TEST_CASE("what the simulation cannot control ends the run by name") {
-  check_failure(Once({kProbe, "unknown"}).result, "process.system_call", "sysfs");
+  check_failure(Once({kProbe, "unknown"}).result, "process.system_call", "kcmp");
   check_failure(Once({kProbe, "segv"}).result, "process.crashed", "SIGSEGV");
   check_failure(Once({"no-such-program"}).result, "process.start", "is not on PATH");
   sim::ProcessOptions impatient;
@@ -283,7 +297,7 @@ resolver.sendto(bytes(12) + b'\2db\7invalid\0', resolver.getsockname()))"));
 }
 
 TEST_CASE("a run that does not repeat says where it differs") {
-  check_failure(Once({kProbe, "rdrand"}).result, "repeatable", "again: probe#1 | drew");
+  check_failure(Once({kProbe, "uncontrolled"}).result, "repeatable", "again: probe#1 | drew");
   const Once outside(python("print(open('" + scratch_file() + "', 'a').tell()); open('" + scratch_file() +
                             "', 'a').write('x')"));
   CHECK(take_scratch_file() == "xx");
@@ -306,7 +320,7 @@ TEST_CASE("a later failure of the same check is played again too") {
     const bool first = run.fault("first");
     const bool second = run.fault("second");
     sim::Process process(run, "probe", {"sh", "-c", "exec \"$0\" $MODE", kProbe},
-                         {{{"MODE", second ? "rdrand" : "threads"}}});
+                         {{{"MODE", second ? "uncontrolled" : "threads"}}});
     run.expect(process.wait() == 0 && !first && !second, "struck");
   };
   sim::Campaign campaign = small_campaign();
@@ -397,8 +411,11 @@ TEST_CASE("a failure has its output on the timeline, a recording and the line th
 
 TEST_CASE("the report of a sanitizer fails the run") {
   const std::string probe = kProbe;
-  for (const char* build : {"_address", "_thread"}) require_ok(Once({probe + build, "threads"}).result);
+  require_ok(Once({probe + "_address", "threads"}).result);
   check_failure(Once({probe + "_address", "overflow"}).result, "process.sanitizer", "in overflow_heap");
+  if (kHasRoomForTsan == 0)
+    return check_failure(Once({probe + "_thread", "race"}).result, "process.start", "has ThreadSanitizer");
+  require_ok(Once({probe + "_thread", "threads"}).result);
   check_failure(Once({probe + "_thread", "race"}).result, "process.sanitizer", "data race");
 }
 

@@ -1,5 +1,5 @@
 // Explore's oracle in a campaign on a process.
-#if __has_include(<librdkafka/rdkafka.h>) && defined(__x86_64__)
+#if __has_include(<librdkafka/rdkafka.h>) && (defined(__x86_64__) || defined(__aarch64__))
 #include <cstdlib>
 #include <regex>
 

@@ -1,6 +1,6 @@
 // Looks for false passes. It takes real runs in which an excuse, a mask, a promise or an unknown outcome
 // applies, and adds one harm which that does not concern.
-#if __has_include(<librdkafka/rdkafka.h>) && defined(__x86_64__)
+#if __has_include(<librdkafka/rdkafka.h>) && (defined(__x86_64__) || defined(__aarch64__))
 #include <absl/strings/match.h>
 #include <absl/strings/str_replace.h>
 

@@ -11,6 +11,7 @@
 #include <sys/auxv.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
@@ -54,6 +55,60 @@ static void in_two_threads(void* (*function)(void*)) {
   pthread_join(second, NULL);
 }
 
+#ifdef __aarch64__
+
+static unsigned long long read_counter(void) {
+  unsigned long long ticks = 0;
+  __asm__ volatile("mrs %0, cntvct_el0" : "=r"(ticks));
+  return ticks;
+}
+
+// Not every processor has random numbers.
+static long draw_uncontrolled(void) {
+  struct stat status;
+  EXPECT(fstat(memfd_create("probe", 0), &status) == 0);
+  return (long)status.st_ino;
+}
+
+static void print_features(void) {
+  unsigned long pointer = 0, frequency = 0, signatures = 0;
+  for (unsigned long salt = 0; salt < 8; ++salt) {  // One signature in 128 is 0.
+    __asm__ volatile("mov x17, 4096; mov x16, %1; hint 8; mov %0, x17"
+                     : "=r"(pointer)
+                     : "r"(salt)
+                     : "x16", "x17");
+    signatures |= pointer ^ 4096;
+  }
+  __asm__ volatile("mrs %0, cntfrq_el0" : "=r"(frequency));
+  printf("signs=%d rng=%d id=%d frequency=%lu\n", signatures != 0, (getauxval(AT_HWCAP2) & HWCAP2_RNG) != 0,
+         (getauxval(AT_HWCAP) & HWCAP_CPUID) != 0, frequency);
+}
+
+#else
+
+static unsigned long long read_counter(void) {
+  return __builtin_ia32_rdtsc();
+}
+
+static long draw_uncontrolled(void) {
+  long value = 0;
+  __asm__ volatile("rdrand %0" : "=r"(value));
+  return value;
+}
+
+#endif
+
+static void print_counted_seconds(void) {
+  const unsigned long long began = read_counter();
+  sleep(60);
+  printf("%llu\n", (read_counter() - began) / 1000000000);
+}
+
+static void print_identity(void) {
+  printf("%s %s\n", realpath("/proc/self/exe", NULL), (const char*)getauxval(AT_EXECFN));
+  for (char** variable = environ; *variable != NULL; ++variable) EXPECT(strchr(*variable, '=') != NULL);
+}
+
 static void print_chance(void) {
   long random = 0;
   char name[] = "fileXXXXXX", load[100] = "";
@@ -62,8 +117,8 @@ static void print_chance(void) {
   EXPECT(fstat(mkstemp(name), &status) == 0);
   EXPECT(fgets(load, sizeof load, fopen("/proc/loadavg", "r")) != NULL);
   printf("%ld %ld %s %ld %d %d %llu %ld %s %s", random, *(long*)getauxval(AT_RANDOM), name,
-         status.st_ctim.tv_nsec, getpid(), sched_getcpu(), (unsigned long long)__builtin_ia32_rdtsc(),
-         clock(), realpath(".", NULL), load);
+         status.st_ctim.tv_nsec, getpid(), sched_getcpu(), read_counter(), clock(), realpath(".", NULL),
+         load);
   in_two_threads(take_turns);
 }
 
@@ -148,12 +203,6 @@ static void interrupt_calls(void) {
   }
 }
 
-static void print_rdrand(void) {
-  long value = 0;
-  __asm__ volatile("rdrand %0" : "=r"(value));
-  printf("drew %ld\n", value);
-}
-
 static void overflow_heap(void) {
   char* volatile bytes = malloc(8);
   shared = bytes[8 + shared];
@@ -189,9 +238,14 @@ int main(int count, char** words) {
   if (IS("threads")) in_two_threads(take_turns);
   if (IS("race")) in_two_threads(race_on);
   if (IS("overflow")) overflow_heap();
-  if (IS("rdrand")) print_rdrand();
+  if (IS("uncontrolled")) printf("drew %ld\n", draw_uncontrolled());
+  if (IS("counter")) print_counted_seconds();
+  if (IS("identity")) print_identity();
+#ifdef __aarch64__
+  if (IS("features")) print_features();
+#endif
   if (IS("address")) printf("%p\n", (void*)&count);
-  if (IS("unknown")) syscall(SYS_sysfs, 3);
+  if (IS("unknown")) syscall(SYS_kcmp, 0, 0, -1);
   if (IS("exec")) execv(words[2], words + 2);
   if (IS("recursion")) return recurse("");
   if (IS("signal_stacks")) in_two_threads(yield_on_signal_stack);

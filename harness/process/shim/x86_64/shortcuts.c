@@ -3,7 +3,7 @@
 #include <link.h>
 #include <sys/mman.h>
 
-#include "shim.h"
+#include "../shim.h"
 
 // The assembler below repeats the first two numbers.
 enum { kMaxShortcuts = 64, kEntry_bytes = 16, kMove_bytes = 5 };
