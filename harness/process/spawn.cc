@@ -4,11 +4,10 @@
 #include <sys/resource.h>
 
 #include <cerrno>
-#include <cstdlib>
-#include <string_view>
 
 #include "harness/process/problem.h"
 #include "harness/process/processor.h"
+#include "harness/system/environment.h"
 
 namespace wt::harness::process {
 namespace {
@@ -66,8 +65,7 @@ bool can_reload_programs() {
 }
 
 bool uses_loader() {
-  const char* const trap = std::getenv("WT_TRAP");
-  return kHasUserDispatch == 0 || (trap != nullptr && std::string_view(trap) == "seccomp");
+  return kHasUserDispatch == 0 || environment_variable("WT_TRAP") == "seccomp";
 }
 
 pid_t spawn_child(const Spawn& spawn) {
