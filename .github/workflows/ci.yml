@@ -69,11 +69,15 @@ jobs:
       image: debian:12
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git postgresql npm gdb
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git postgresql npm gdb default-jdk-headless maven
       - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version: stable
+          cache: false
       - run: git config --global --add safe.directory "$PWD"
       - run: ./dev test
-      - run: ./dev test -L '^merge$' -R '^(process|machine|deterministic)\.' -E 'seccomp|tools'
+      - run: ./dev test -L '^merge$' -R '^(process|machine|deterministic)\.' -E seccomp
 
   macos:
     if: github.event_name != 'pull_request'
