@@ -55,7 +55,7 @@ train_profile() {
 packaging_tools() {
   if [[ "$2" == *node* ]]; then packages_of node:nodejs npm:npm; fi
   if [[ "$2" == *java* ]]; then packages_of javac:default-jdk-headless mvn:maven; fi
-  if [[ "$2" == *container* ]]; then echo busybox; fi
+  if [[ "$2" == *container* ]]; then packages_of busybox:busybox-static; fi
   if [ -n "$1" ]; then echo "$packages_test make"; fi
 }
 

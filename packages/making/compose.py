@@ -57,7 +57,9 @@ def add_commands(place: Place, root: Path) -> None:
     for program in ("bash", "busybox"):
         shutil.copy2(place.sysroot / "bin" / program, root / "bin")
         add_system_libraries(place, root, needed(root / "bin" / program))
-    for package in ("bash", "busybox", "libtinfo6"):
+    # Debian's two packages of BusyBox exclude each other.
+    busybox = "busybox" if needed(root / "bin/busybox") else "busybox-static"
+    for package in ("bash", busybox, "libtinfo6"):
         shutil.copy2(
             place.sysroot / f"usr/share/doc/{package}/copyright", root / f"usr/share/doc/wavetank/{package}.txt"
         )
