@@ -1,4 +1,6 @@
 import socket
+import subprocess
+import sys
 
 import pytest
 from confluent_kafka import Consumer, Producer
@@ -36,13 +38,29 @@ def test_a_bound_port_is_open_until_the_stop():
         socket.create_connection(("127.0.0.1", port))
 
 
-def test_what_needs_docker_fails_with_the_reason_and_the_timeline(capsys):
+def test_what_needs_docker_fails_with_the_reason():
     with pytest.raises(WavetankError, match="needs a real container"), KafkaContainer() as kafka:
-        kafka.tank.create_topic("invoices")
         kafka.exec("kafka-topics --list")
-    assert "invoices" in capsys.readouterr().err
     with pytest.raises(WavetankError, match="not started"):
         kafka.get_bootstrap_server()
+
+
+@pytest.mark.parametrize("runner", [["-m", "pytest", "--tb=short"], ["-c", "import test_shop; test_shop.test_shop()"]])
+def test_a_failure_prints_the_timeline_once(tmp_path, runner):
+    (tmp_path / "test_shop.py").write_text("""
+from wavetank.testcontainers import KafkaContainer
+
+def test_shop():
+    with KafkaContainer() as kafka:
+        kafka.tank.create_topic("invoices")
+        with open("timeline.txt", "w") as file:
+            file.write(kafka.tank.story())
+        raise ValueError
+""")
+    done = subprocess.run([sys.executable, *runner], cwd=tmp_path, capture_output=True, text=True, check=False)
+    line = next(line for line in (tmp_path / "timeline.txt").read_text().splitlines() if "invoices" in line)
+    assert done.returncode == 1
+    assert (done.stdout + done.stderr).count(line) == 1
 
 
 def test_a_path_keeps_its_backslashes(tmp_path):

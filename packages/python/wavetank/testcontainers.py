@@ -17,7 +17,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any, NoReturn, TypeVar
 
-from .tank import Wavetank, WavetankError
+from .tank import Wavetank, WavetankError, on_unwinding
 
 __all__ = ["KafkaContainer"]
 
@@ -188,10 +188,10 @@ class KafkaContainer:
 
     def __exit__(self, exc_type: type[BaseException] | None, exc_val: object, exc_tb: object) -> None:
         try:
-            # The pytest plugin can ask only the clusters that outlive a test's body.
             if exc_type is not None and exc_type is not GeneratorExit and self._tank is not None:
-                with contextlib.suppress(WavetankError):
-                    print(f"what the cluster saw\n{self._tank.story()}", file=sys.stderr)
+                if not on_unwinding:  # The pytest plugin puts the timeline into the test's report.
+                    with contextlib.suppress(WavetankError):
+                        print(f"what the cluster saw\n{self._tank.story()}", file=sys.stderr)
                 self._tank.__exit__(exc_type)
         finally:
             self.stop()
