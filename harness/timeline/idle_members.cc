@@ -100,6 +100,9 @@ void IdleMembers::examine(const Patience& patience, Findings& found) const {
                                    " has received nothing, because it has no partition: ", cause, "."),
                       {},
                       idle.since_ns};
+      // In a cluster that tests share, the member may be that of an earlier test.
+      if (idle.left_ns != kNever_ns)
+        trouble.text += " It left the group at " + moment_text(idle.left_ns, cluster_.kernel().epoch()) + ".";
       if (!idle.held.empty()) trouble.partitions.push_back(idle.held);
       found.add(std::move(trouble));
       break;

@@ -287,6 +287,17 @@ void trace_directions(const RequestContext& context, const schema::AnyMessage& r
   }
 }
 
+void for_each_stored(const RequestContext& context, const ProduceResponse& response, const auto& visit) {
+  for (const auto& topic : response.responses) {
+    for (const auto& answer : topic.partition_responses) {
+      if (answer.error_code != ErrorCode::kNone) continue;
+      visit(topic.name.empty() ? context.broker.find(topic.topic_id, answer.index)
+                               : context.broker.find(topic.name, answer.index),
+            answer);
+    }
+  }
+}
+
 }  // namespace
 
 void trace_outcome(const RequestContext& context, const schema::AnyMessage& response, ErrorCode injected) {
@@ -303,20 +314,25 @@ void trace_produce_outcome(broker::Broker& broker, std::string_view client, std:
   SubjectOutcome(broker, {client, "Produce", topic, answer.index}).trace(error, ErrorCode::kNone, "");
 }
 
+void note_in_doubt(const RequestContext& context, const ProduceResponse& response) {
+  for_each_stored(context, response, [&context](const broker::Found& found, const auto& answer) {
+    const TraceValue client = context.process.traced(context.client_id);
+    const TraceValue topic = context.process.traced(found.topic);
+    context.process.trace("kafka.produce.writer"_label, client, topic,
+                          pair_of(context.broker.id(), answer.index));
+    context.process.trace("kafka.produce.stored"_label, answer.base_offset);
+  });
+}
+
 void note_acknowledged(const RequestContext& context, const ProduceResponse& response, bool was_in_doubt) {
   if (!was_in_doubt && context.broker.log_store() == nullptr) return;
-  for (const auto& topic : response.responses) {
-    for (const auto& answer : topic.partition_responses) {
-      if (answer.error_code != ErrorCode::kNone) continue;
-      const broker::Found found = topic.name.empty() ? context.broker.find(topic.topic_id, answer.index)
-                                                     : context.broker.find(topic.name, answer.index);
-      if (was_in_doubt)
-        context.process.trace("kafka.produce.acknowledged"_label, subject_key(found.topic, answer.index),
-                              answer.base_offset);
-      if (found.partition != nullptr && found.partition->replicas() != nullptr)
-        found.partition->replicas()->on_answered(answer.base_offset);
-    }
-  }
+  for_each_stored(context, response, [&](const broker::Found& found, const auto& answer) {
+    if (was_in_doubt)
+      context.process.trace("kafka.produce.acknowledged"_label, subject_key(found.topic, answer.index),
+                            answer.base_offset);
+    if (found.partition != nullptr && found.partition->replicas() != nullptr)
+      found.partition->replicas()->on_answered(answer.base_offset);
+  });
 }
 
 std::string lack_of_replicas(const controller::MetadataImage& image, const controller::TopicState& topic,

@@ -21,6 +21,9 @@ void trace_outcome(const RequestContext& context, const schema::AnyMessage& resp
 void trace_produce_outcome(broker::Broker& broker, std::string_view client, std::string_view topic,
                            const ProduceResponse::PartitionProduceResponse& answer);
 
+// The records of the response are in the log, and their client may never hear of it.
+void note_in_doubt(const RequestContext& context, const ProduceResponse& response);
+
 // The response has left for its client, so its records count as acknowledged. `was_in_doubt` says whether a
 // rule or a wait could have kept it back.
 void note_acknowledged(const RequestContext& context, const ProduceResponse& response, bool was_in_doubt);

@@ -424,12 +424,16 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     if (before.is(FaultAction::close)) co_return false;
     if (before.is(FaultAction::drop_request)) co_return true;
   }
+  // After the last hit of the last rule, a handler cannot tell that its response is in doubt.
+  const bool is_disarmed = watched && !rules.armed(FaultPath::kafka);
   Reply reply;
   if (before.is(FaultAction::answer)) {
     reply = co_await refuse_part(context, before, names);
   } else {
     reply = co_await run_handler(context);
   }
+  if (const auto* produced = is_disarmed && reply.body ? reply.body.get<ProduceResponse>() : nullptr)
+    note_in_doubt(context, *produced);
   const Controls* const controls = service_.controls();
   if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer)
     controls->watcher->on_result(seen_at(process_.now(), context), reply.body);

@@ -114,6 +114,10 @@ Task<Connection::Passage> Connection::pass_points(Arrival& arrival) {
     if (before.is(FaultAction::answer))
       co_return reject(command, before.error_code) ? Passage::done : Passage::closes;
     if (before.is(FaultAction::expire_member)) evict_consumers(command);
+    const auto struck =
+        before && command.producer_id ? publishers_.find(*command.producer_id) : publishers_.end();
+    if (struck != publishers_.end() && struck->second.producer != nullptr)
+      struck->second.producer->has_met_fault = true;
     if (command.has_response()) {
       if (response_faults_ == nullptr)
         response_faults_ = std::make_shared<ResponseFaults>(process_, rules, stream_,

@@ -38,6 +38,7 @@ struct Producer {
   bool ready = false;            // the request is answered for good
   bool closed = false;           // by the broker; what it still sends is dropped
   bool fenced = false;           // by another one; whoever sends all the same has to connect anew
+  bool has_met_fault = false;    // A rule has struck one of its commands, and may be used up since.
   std::size_t unanswered = 0;    // messages on their way into the log
 
   Slice schema_version;  // It is empty for a producer without a schema.

@@ -269,7 +269,8 @@ TEST_CASE("a member without a partition is told who holds it") {
   for (const std::string name : {"d", "c"}) rig.run("leave", R"("client":")" + name + "\"");
   CHECK_THAT(rig.at_the_end(),
              Contains("The client d of the group g has received nothing, because it has no partition: a "
-                      "partition has one reader in a group, and another member (c) holds orders-0."));
+                      "partition has one reader in a group, and another member (c) holds orders-0. It left "
+                      "the group at "));
 }
 
 TEST_CASE("aborted records and markers are named only to who waits for them") {
@@ -323,8 +324,15 @@ TEST_CASE("a retry is named only if it has stored a duplicate") {
   Rig rig({}, replicated);
   add_client(rig, "shop",
              is_idempotent ? R"("kafka_producer":{})" : R"("kafka_producer":{"idempotent":false})");
-  rig.run("add_rule", R"("point":"kafka.request.answered","api":"Produce","action":"close","nth":2)");
+  const std::string fault =
+      GENERATE(R"("point":"kafka.request.answered","action":"close")",
+               R"("point":"kafka.request.received","action":"close_after")",
+               R"("point":"kafka.request.received","action":"drop_answer")",
+               R"("point":"kafka.request.received","action":"answer_after","error":"REQUEST_TIMED_OUT")");
+  CAPTURE(fault, replicated);
+  rig.run("add_rule", fault + R"(,"api":"Produce","nth":2)");
   for (int i = 0; i < 3; ++i) send_to(rig, "orders");
+  rig.pass(35);  // A dropped response takes a timeout.
   CHECK(rig.at_the_end() ==
         (is_idempotent
              ? ""
@@ -335,7 +343,10 @@ TEST_CASE("a retry is named only if it has stored a duplicate") {
 TEST_CASE("a Pulsar message that is stored again after a lost receipt is named") {
   Rig rig;
   add_client(rig, "shop", R"("pulsar_producer":{"topic":"orders"})");
-  rig.run("add_rule", R"("point":"pulsar.command.answered","command":"SEND","action":"close","once":true)");
+  const std::string fault = GENERATE(R"("point":"pulsar.command.answered","action":"close")",
+                                     R"("point":"pulsar.command.received","action":"close_after")");
+  CAPTURE(fault);
+  rig.run("add_rule", fault + R"(,"command":"SEND","once":true)");
   rig.run("send", R"("client":"shop","value":["a"])");
   rig.pass(5);
   CHECK_THAT(rig.at_the_end(),
