@@ -29,7 +29,10 @@ bool write_conversion(const convert::Conversion& conversion, const std::vector<s
                       const std::string& path) {
   std::string text = scenario::to_text(conversion.scenario);
   for (const std::string& note : conversion.notes) text += "# " + printable(note) + "\n";
-  if (!missing.empty()) text += "# This scenario reproduces its recording only in part. It lacks this:\n";
+  if (!missing.empty())
+    text += conversion.difference.empty()
+                ? "# This scenario reproduces its recording only in part. It lacks this:\n"
+                : "# This scenario lacks this:\n";
   for (const std::string& trouble : missing) text += "# " + printable(trouble) + "\n";
   if (!conversion.difference.empty()) text += "# This scenario does not reproduce its recording.\n";
   text = scenario::format_scenario(text).value_or(text);

@@ -425,7 +425,8 @@ void Draft::settle_sends() {
     if (send.kind != Action::Kind::send || send.has_effect || !send.error.empty()) continue;
     const auto left = unclaimed.find(send.records.front().content());
     if (left == unclaimed.end())
-      note("A send to " + send.records.front().place.first + " that was never stored is left out.");
+      note("A send to " + send.records.front().place.first +
+           " is left out, because it was never acknowledged and its records cannot be read at the end.");
     send.has_effect = left != unclaimed.end() && left->second > 0;
     if (send.has_effect) claim(send);
   }

@@ -252,6 +252,8 @@ class Inquiry {
         }
         Evidence evidence{{content},
                           "The record " + quoted_record(record) + " is in " + topic + " more than once."};
+        // An input that was delivered once has no part in a producer's retry.
+        if (has_resend_ && inputs.size() == 1 && deliveries_[inputs.front()->at] == 1) return evidence;
         for (const WrittenRecord* const input : inputs) evidence.records.insert(content_of(*input));
         for (const auto& [output, copies] : sources_) {
           if (content_of(*copies.front()) == content || (!inputs.empty() && copies.front() == inputs.front()))

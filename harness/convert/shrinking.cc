@@ -97,7 +97,7 @@ class RecordShrinker {
   RecordShrinker(Transcript transcript, Conversion whole)
       : transcript_(std::move(transcript)), best_(std::move(whole)) {}
 
-  Conversion keep_only(const Contents& kept) {
+  Conversion keep_only(const Contents& kept, bool keeps_empty_topics) {
     Contents others;
     for (const Action& action : transcript_.actions) {
       for (const Record& record : action.records) {
@@ -105,15 +105,20 @@ class RecordShrinker {
       }
     }
     remove_records(others);
+    if (!keeps_empty_topics) remove_empty_topics();
     while (remove_options() || remove_clients() || remove_steps(2) || remove_steps(1)) {
     }
-    if (runs_left_ <= 0) best_.notes.insert("Shrinking has stopped at its limit of runs.");
+    if (is_cut_short_ || runs_left_ <= 0) best_.notes.insert("Shrinking has stopped at its limit of runs.");
     return std::move(best_);
   }
 
  private:
   void remove_records(const Contents& records) {
-    if (records.empty() || runs_left_ < kMostShrinkingRuns / 2) return;
+    if (records.empty()) return;
+    if (runs_left_ < kMostShrinkingRuns / 2) {
+      is_cut_short_ = true;
+      return;
+    }
     runs_left_ -= 2 * static_cast<int>(transcript_.details.size());
     Transcript smaller = without_records(transcript_, records);
     if (Conversion converted = convert(smaller); converted.difference.empty()) {
@@ -129,6 +134,19 @@ class RecordShrinker {
     if (runs_left_-- <= 0 || !find_difference(candidate, transcript_).empty()) return false;
     best_.scenario = candidate;
     return true;
+  }
+  void remove_empty_topics() {
+    std::set<std::string> written;
+    for (const Record& record : transcript_.stored) written.insert(record.place.first);
+    for (const auto& log : transcript_.logs) {
+      if (written.contains(log.first)) continue;
+      scenario::Scenario candidate = best_.scenario;
+      std::erase_if(candidate.steps, [&topic = log.first](const scenario::Step& step) {
+        return (step.word() == "create_topic" && text_at(step.call, "name") == topic) ||
+               (step.word() == "read_records" && text_at(step.call, "topic") == topic);
+      });
+      accept(candidate);
+    }
   }
   bool remove_options() {
     bool has_removed = false;
@@ -171,6 +189,7 @@ class RecordShrinker {
   Transcript transcript_;
   Conversion best_;
   int runs_left_ = kMostShrinkingRuns;
+  bool is_cut_short_ = false;
 };
 
 // The cluster is at fault here, so the fuzzer's shrinker applies. It needs steps without expectations.
@@ -208,7 +227,8 @@ StatusOr<Conversion> shrink(const Transcript& transcript, const traffic::History
     const Evidence evidence = find_evidence(
         transcript, history, {parts.first == "lost" ? Check::lost : Check::duplicate, parts.second, matches});
     if (!evidence.records.empty()) {
-      Conversion small = RecordShrinker(transcript, whole).keep_only(evidence.records);
+      // The empty output topic is what shows a loss.
+      Conversion small = RecordShrinker(transcript, whole).keep_only(evidence.records, parts.first == "lost");
       small.scenario.about = evidence.sentence;
       return small;
     }

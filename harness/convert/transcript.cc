@@ -1,5 +1,7 @@
 #include "harness/convert/transcript.h"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
@@ -42,6 +44,16 @@ class DraftObserver final : public TraceObserver {
 };
 
 // Only what differs from the defaults of a scenario is written.
+// The addresses of plaintext listeners mean nothing to simulated clients.
+bool has_only_plain_listeners(const json::object& security_configs) {
+  return std::ranges::all_of(security_configs, [&security_configs](const auto& config) {
+    const std::string key(cluster::key_of(config));
+    const std::string value = absl::AsciiStrToUpper(text_at(security_configs, key));
+    return (key == "listeners" || key == "advertised.listeners" || key == "listener.security.protocol.map") &&
+           !absl::StrContains(value, "SSL") && !absl::StrContains(value, "SASL");
+  });
+}
+
 void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
   if (!options.link_latency.is_zero()) out.cluster["real_delays"] = true;
   const json::object usual = cluster::parse_answer(cluster::to_json(*scenario::options_of(out.cluster)));
@@ -71,7 +83,7 @@ void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
     } else if (row != cluster::option_rows().end()) {
       configs[cluster::json_view(row->config.empty() ? row->name : row->config)] =
           row->is_truth ? json::serialize(option.value()) : std::to_string(row->get(options) / row->unit);
-    } else {
+    } else if (name != "security_configs" || !has_only_plain_listeners(option.value().as_object())) {
       missing.push_back(name);
     }
   }

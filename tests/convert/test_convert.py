@@ -124,6 +124,28 @@ class Recordings(Conversions):
             self.assert_in_order(text, "write_records", '"tea"', 'name: "via" value: "shop"', '"tea"', "read_records")
             self.assertNotIn("jam", text)
 
+    def test_shrinks_a_retry_without_the_earlier_tests_of_its_cluster(self):
+        (self.folder / "suite.textproto").write_text("""
+            step { create_topic { name: "claims" } } step { create_topic { name: "orders" } }
+            step { add_client { name: "shop" kafka_producer { idempotent: false } } }
+            step { add_client { name: "audit" kafka_consumer { group: "audit" topics: "claims" } } }
+            step { send { client: "shop" topic: "claims" value: "hail" } }
+            step { poll { client: "audit" count: 1 } } step { commit { client: "audit" } }
+            step { send { client: "shop" topic: "orders" value: "jam" } }
+            step { add_rule { point: "kafka.request.received" api: "Produce" action: "close_after" once: true } }
+            step { send { client: "shop" topic: "orders" value: "tea" } }""")
+        self.wavetank("run", "suite.textproto", "--record", "run.wtj")
+        text = self.convert("run.wtj", "--shrink", "duplicate")
+        self.assert_in_order(text, "close_after", '"tea"', "read_records", '"tea"', '"tea"')
+        self.assertNotRegex(text, "claims|jam")
+
+    def test_notes_listeners_only_if_they_are_secured(self):
+        for protocol in ("PLAINTEXT", "SSL"):
+            self.wavetank("serve", "--record", "run.wtj", "--set", "listeners=A://:0,B://:0",
+                          "--set", f"listener.security.protocol.map=A:PLAINTEXT,B:{protocol}", "--topic", "orders",
+                          "--", sys.executable, "-c", "")
+            self.assertEqual("security_configs" in self.convert("run.wtj"), protocol == "SSL")
+
     def test_keeps_a_load_that_no_write_can_replace(self):
         for line in ({"type": "record", "topic": "old", "partition": 0, "offset": 7, "value": "tea"},
                      {"type": "schema", "subject": "ages", "version": 1, "id": 1, "schema": '"int"'},
