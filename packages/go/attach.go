@@ -13,7 +13,7 @@ var topicWithPartitions = regexp.MustCompile(`^(.+):(\d+)$`)
 // the Topics that the cluster lacks, and logs every other option as having no effect.
 func Attach(t testing.TB, control string, options ...Option) *Tank {
 	t.Helper()
-	return attach(t, control, options)
+	return attach(t, control, options).watchDeadline()
 }
 
 func attach(t reporter, control string, options []Option) *Tank {

@@ -50,7 +50,7 @@ func (shared *Shared) For(t testing.TB) *Tank {
 	t.Helper()
 	tank := attach(t, shared.Control, nil)
 	tank.Security, tank.errors = shared.Security, shared.errors
-	return tank
+	return tank.watchDeadline()
 }
 
 // Close stops the cluster. With Strict, it returns a warning that could not be refused.

@@ -73,7 +73,7 @@ func newTank(t reporter) *Tank {
 // Start begins a cluster that ends with the test. If WAVETANK_ATTACH is set, it calls Attach with that address instead.
 func Start(t testing.TB, options ...Option) *Tank {
 	t.Helper()
-	return start(t, options)
+	return start(t, options).watchDeadline()
 }
 
 func start(t reporter, options []Option) *Tank {
@@ -199,14 +199,18 @@ func (tank *Tank) keptRecording() string {
 	return kept.Text
 }
 
+func (tank *Tank) logEvidence(logf func(format string, arguments ...any)) {
+	if story, err := tank.request("GET", "/v1/story", nil); err == nil {
+		logf("what the cluster saw\n%s%s%s", story, tank.errors.String(), tank.keptRecording())
+	}
+}
+
 func (tank *Tank) end() {
 	if tank.Control != "" {
 		tank.checkWarnings()
 	}
 	if tank.t.Failed() && tank.Control != "" {
-		if story, err := tank.request("GET", "/v1/story", nil); err == nil {
-			tank.t.Logf("what the cluster saw\n%s%s%s", story, tank.errors.String(), tank.keptRecording())
-		}
+		tank.logEvidence(tank.t.Logf)
 	}
 	tank.client.CloseIdleConnections()
 	if tank.server != nil {

@@ -45,22 +45,38 @@ def test_what_needs_docker_fails_with_the_reason():
         kafka.get_bootstrap_server()
 
 
-@pytest.mark.parametrize("runner", [["-m", "pytest", "--tb=short"], ["-c", "import test_shop; test_shop.test_shop()"]])
-def test_a_failure_prints_the_timeline_once(tmp_path, runner):
-    (tmp_path / "test_shop.py").write_text("""
+@pytest.mark.parametrize(
+    ("runner", "start", "stop"),
+    [
+        (["-c", "import test_shop; test_shop.test_shop()"], "with kafka:", ""),
+        (["-m", "pytest"], "with kafka:", ""),
+        (["-m", "pytest"], "try:\n        kafka.start()", "finally: kafka.stop()"),
+    ],
+)
+def test_a_failure_prints_the_timeline_once(tmp_path, runner, start, stop):
+    (tmp_path / "test_shop.py").write_text(f"""
 from wavetank.testcontainers import KafkaContainer
 
 def test_shop():
-    with KafkaContainer() as kafka:
+    kafka = KafkaContainer()
+    {start}
         kafka.tank.create_topic("invoices")
         with open("timeline.txt", "w") as file:
             file.write(kafka.tank.story())
         raise ValueError
+    {stop}
 """)
     done = subprocess.run([sys.executable, *runner], cwd=tmp_path, capture_output=True, text=True, check=False)
     line = next(line for line in (tmp_path / "timeline.txt").read_text().splitlines() if "invoices" in line)
     assert done.returncode == 1
     assert (done.stdout + done.stderr).count(line) == 1
+
+
+def test_the_tank_of_a_stopped_container_says_so():
+    with KafkaContainer() as kafka:
+        tank = kafka.tank
+    with pytest.raises(WavetankError, match="The test has closed it"):
+        tank.topics()
 
 
 def test_a_path_keeps_its_backslashes(tmp_path):

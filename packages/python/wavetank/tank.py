@@ -161,6 +161,7 @@ class Wavetank:
         arguments = list(arguments)
         self._arguments = [*map(str, arguments), *(f"{name}={value}" for name, value in (settings or {}).items())]
         self._reported_failures = 0
+        self._is_unwound = False
         self._errors = tempfile.TemporaryFile()
         # After a failed start nobody can call close(), and an open file would raise a ResourceWarning.
         weakref.finalize(self, self._errors.close).atexit = False
@@ -465,8 +466,8 @@ class Wavetank:
             response = connection.getresponse()
             text = response.read().decode()
         except (OSError, http.client.HTTPException) as error:
-            raise WavetankError("stopped", f"The cluster does not answer: {error} ({self.control}). "
-                                f"{self._said()}") from error
+            cause = "The test has closed it." if self._process and self._errors.closed else self._said()
+            raise WavetankError("stopped", f"The cluster does not answer: {error} ({self.control}). {cause}") from error
         finally:
             connection.close()
         if not response.headers["Content-Type"].startswith("application/json"):
@@ -495,6 +496,8 @@ class Wavetank:
         """Ends the cluster and completes its recording. An attached cluster goes on running."""
         if self._errors.closed:
             return
+        if sys.exc_info()[0] is not None:  # As in the `finally` of a test that fails.
+            self._unwind()
         running.discard(self)
         if self._process is not None:
             self._end_process()
@@ -502,6 +505,11 @@ class Wavetank:
         self._errors.close()
         if said:
             print(said, file=sys.stderr)
+
+    def _unwind(self) -> None:
+        if on_unwinding and not self._is_unwound:
+            self._is_unwound = True
+            on_unwinding[-1](self)
 
     def _end_process(self) -> None:
         # On Windows, terminate() would not let the cluster complete the recording.
@@ -520,13 +528,9 @@ class Wavetank:
             if kind is None:
                 self.check_warnings()
             elif on_unwinding:
-                on_unwinding[-1](self)
+                self._unwind()
             elif issubclass(kind, AssertionError):
                 print(keep_recording(self, "test").text, end="", file=sys.stderr)
-        except WavetankError:
-            if on_unwinding:
-                on_unwinding[-1](self)
-            raise
         finally:
             self.close()
 

@@ -23,7 +23,7 @@ __all__ = ["KafkaContainer"]
 
 _Self = TypeVar("_Self", bound="KafkaContainer")
 _USE_OWN_PATH = "Name the file's path on this machine in the variable that refers to it."
-_USE_TANK = "Use an admin client, or tank.create_topic() and tank.pause()."
+_USE_TANK = "Use an admin client, or tank.create_topic(), tank.pause(), tank.stop() and tank.restart()."
 _PATH_VARIABLE = re.compile(r"(LOCATION|PATH|STORE|FILE|FILENAME|DIRS?|OPTS)$", re.IGNORECASE)
 
 
