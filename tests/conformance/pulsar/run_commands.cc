@@ -183,7 +183,8 @@ class CommandsRun {
   absl::Status judge(const std::string& connection, json::object& source) {
     const json::value* expected = field(source, "expect");
     const std::size_t count = expected == nullptr ? 0 : expected->as_array().size();
-    json::value answers = take_answers(connection, count, silence_ms(expected));
+    // An intended difference may add a response, which must count for this step on a slow machine too.
+    json::value answers = take_answers(connection, count, number(source, "silence_ms", silence_ms(expected)));
     name_ledgers(answers);
     for (json::value& answer : answers.get_array()) name_transactions(answer);
     // After an unload a real broker begins a new ledger, so the ids of later messages cannot be compared.
