@@ -54,7 +54,7 @@ def produce(topic, schema, value):
     data = serializers[key](value, SerializationContext(topic, MessageField.VALUE))
     producer.produce(topic, data, on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    if errors != [None]:
+    if len(errors) != 1 or errors[0] is not None:
         raise RuntimeError(f"not delivered: {errors}")
     return {}
 

@@ -27,7 +27,8 @@ class Kafka:
         errors = []
         self.producer.produce("invoices", value, key, on_delivery=lambda error, _: errors.append(error))
         self.producer.flush()
-        return errors == [None]
+        # To compare a KafkaError with None would leave a TypeError pending, which a later statement raises.
+        return errors[0] is None
 
     def send_by_habit(self, key, value):
         if HABIT == "mute" and self.is_evicted:
