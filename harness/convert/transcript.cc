@@ -43,7 +43,6 @@ class DraftObserver final : public TraceObserver {
   std::string last_text_;
 };
 
-// Only what differs from the defaults of a scenario is written.
 // The addresses of plaintext listeners mean nothing to simulated clients.
 bool has_only_plain_listeners(const json::object& security_configs) {
   return std::ranges::all_of(security_configs, [&security_configs](const auto& config) {
@@ -54,6 +53,7 @@ bool has_only_plain_listeners(const json::object& security_configs) {
   });
 }
 
+// Only what differs from the defaults of a scenario is written.
 void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
   if (!options.link_latency.is_zero()) out.cluster["real_delays"] = true;
   const json::object usual = cluster::parse_answer(cluster::to_json(*scenario::options_of(out.cluster)));
