@@ -542,12 +542,12 @@ void add_other_commands(CLI::App& app, Arguments& out) {
   // These two have parsers of their own, and are only listed here.
   app.add_subcommand("test", kTestSummary);
   app.add_subcommand("explore", "Find the faults that your service does not survive");
-  add_clock_command(app, out.clock);
-  app.get_subcommand("clock")->group(kOlderFeatures);
   add_dump_command(app, out.dump);
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");
   version_app.footer("Examples:\n  wavetank version");
+  // This older command comes last, but stays in the list, from which scripts read the commands.
+  add_clock_command(app, out.clock);
 }
 
 }  // namespace

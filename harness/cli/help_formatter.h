@@ -11,7 +11,7 @@
 
 namespace wt::harness::cli {
 
-// The options and commands of this group come last, after the examples.
+// The options of this group come last, after the examples.
 inline constexpr const char* kOlderFeatures = "Older features, which are maintained but not extended";
 
 class HelpFormatter final : public CLI::FormatterBase {
@@ -40,8 +40,7 @@ class HelpFormatter final : public CLI::FormatterBase {
       if (part->get_name().empty()) {  // An option group is a subcommand without a name.
         sections += section(part->get_group(), option_rows(part->get_options(is_own)));
       } else {
-        (part->get_group() == kOlderFeatures ? older : commands) +=
-            row(part->get_name(), part->get_description());
+        commands += row(part->get_name(), part->get_description());
       }
     }
     if (!commands.empty()) usage += " COMMAND";

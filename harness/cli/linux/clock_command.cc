@@ -168,7 +168,7 @@ void add_skip_options(CLI::App& app, SkipArguments& out) {
 
 void add_clock_command(CLI::App& app, ClockArguments& out) {
   CLI::App& clock_app = *app.add_subcommand(
-      "clock", "Run '-- COMMAND' and the clusters that it starts on one clock that skips idle time");
+      "clock", "Older feature: run '-- COMMAND' and its clusters on one clock that skips idle time");
   clock_app.footer(kClockExamples);
   add_exempt_peer(clock_app, out.skip);
   add_exempt_process(clock_app, out.skip);
