@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"os"
 	"runtime/debug"
 	"strings"
@@ -174,38 +176,67 @@ func consume(flags golines.Flags) {
 	m.progress.Done()
 }
 
+// transform opens a new session after a connection error, because franz-go has then given up on a request and does not
+// know how the transaction ended. The new session learns it from the group's committed offsets.
 func transform(flags golines.Flags) {
+	for stopped := golines.Stopped(); ; time.Sleep(100 * time.Millisecond) {
+		switch err := transformInSession(flags, stopped); {
+		case err == nil:
+			return
+		case isFenced(err):
+			golines.Emit("fenced", err.Error())
+			return
+		case isConnectionError(err):
+			golines.Emit("error", err.Error())
+		default:
+			panic(err)
+		}
+	}
+}
+
+func isFenced(err error) bool {
+	return errors.Is(err, kerr.ProducerFenced) || errors.Is(err, kerr.InvalidProducerEpoch)
+}
+
+func isConnectionError(err error) bool {
+	var failure *net.OpError
+	return errors.As(err, &failure) || errors.Is(err, io.EOF)
+}
+
+func transformInSession(flags golines.Flags, stopped <-chan struct{}) error {
 	m := &member{flags["topic"], golines.NewProgress(flags)}
 	session, err := kgo.NewGroupTransactSession(append(m.options(flags), kgo.TransactionalID(flags["transactional-id"]),
 		kgo.RequireStableFetchOffsets(), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
 	if err != nil {
-		panic(err)
+		return err
 	}
 	defer session.Close()
 	if _, _, err := session.Client().ProducerID(context.Background()); err != nil {
-		panic(err)
+		return err
 	}
 	golines.Emit("ready", flags["transactional-id"])
-	for stopped := golines.Stopped(); ; {
+	for {
 		waiting, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 		fetches := session.PollRecords(waiting, 20)
 		cancel()
 		select {
 		case <-stopped:
-			return
+			return nil
 		default:
 		}
-		if fetches.NumRecords() > 0 && !write(session, flags["to"], fetches) {
-			return
+		if fetches.NumRecords() == 0 {
+			continue
+		}
+		if err := write(session, flags["to"], fetches); err != nil {
+			return err
 		}
 	}
 }
 
-// write says whether the transactional id is still ours.
-func write(session *kgo.GroupTransactSession, to string, fetches kgo.Fetches) bool {
+// write returns an error only if the session cannot continue.
+func write(session *kgo.GroupTransactSession, to string, fetches kgo.Fetches) error {
 	if err := session.Begin(); err != nil {
-		golines.Emit("fenced", err.Error())
-		return false
+		return err
 	}
 	promises := kgo.AbortingFirstErrPromise(session.Client())
 	fetches.EachRecord(func(record *kgo.Record) {
@@ -217,13 +248,12 @@ func write(session *kgo.GroupTransactSession, to string, fetches kgo.Fetches) bo
 	switch {
 	case committed:
 		golines.Emit("committed", fetches.NumRecords())
-	case errors.Is(err, kerr.ProducerFenced) || errors.Is(err, kerr.InvalidProducerEpoch):
-		golines.Emit("fenced", err.Error())
-		return false
+	case isFenced(err) || isConnectionError(err):
+		return err
 	default:
 		golines.Emit("aborted", fmt.Sprint(refused, err))
 	}
-	return true
+	return nil
 }
 
 func follow(flags golines.Flags) {
