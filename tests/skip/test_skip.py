@@ -56,7 +56,7 @@ class Case(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
         self.environment = {**os.environ, "WAVETANK_PROGRAM": PROGRAM,
-                            "PYTHONPATH": f"{HERE.parent.parent / 'packages/python'}:{HERE.parent / 'explore'}"}
+                            "PYTHONPATH": f"{HERE.parent.parent / 'packages/python'}:{HERE.parent / 'search/explore'}"}
 
     def run_program(self, *arguments, code=0):
         done = subprocess.run([PROGRAM, *arguments], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
