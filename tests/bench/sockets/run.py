@@ -122,22 +122,30 @@ def run_matrix(options, targets, note):
     return results
 
 
+def acknowledged_ms(options, command):
+    """Returns the time from starting the command to the first acknowledged record, or None if there is none."""
+    ran = subprocess.run([os.path.join(options.bin, "raw_loader"), "--start-up", "--acks", "-1", "--", *command],
+                         capture_output=True, text=True, timeout=60, check=False)
+    return json.loads(ran.stdout)["acknowledged_ms"] if ran.returncode == 0 else None
+
+
 def start_up(options, targets, note):
     """Milliseconds from the start of the process to the first acknowledged record, and idle memory."""
     rows = []
     for target in targets:
         if isinstance(target, servers.RealKafka):
-            rows.append({"target": target.name, "acknowledged_ms": target.started_s * 1e3,
-                         "rss_mib": target.server.memory_kib() / 1024})
+            # Kafka is running already, so the loader only needs its address, and the two times add up.
+            first_ms = acknowledged_ms(options, ["echo", f'{{"kafka":"{target.server.bootstrap}"}}'])
+            rows.append({"target": target.name, "rss_mib": target.server.memory_kib() / 1024,
+                         "acknowledged_ms": None if first_ms is None else target.started_s * 1e3 + first_ms})
             continue
         note(f"start-up: {target.name}")
         times = []
         for _ in range(3 if options.quick else 9):
             with tempfile.TemporaryDirectory(prefix="wavetank-bench-") as folder:
-                ran = subprocess.run([os.path.join(options.bin, "raw_loader"), "--start-up", "--acks", "-1", "--",
-                                      *target.words(folder)], capture_output=True, text=True, timeout=60, check=False)
-            if ran.returncode == 0:
-                times.append(json.loads(ran.stdout)["acknowledged_ms"])
+                first_ms = acknowledged_ms(options, target.words(folder))
+            if first_ms is not None:
+                times.append(first_ms)
         row = {"target": target.name, "acknowledged_ms": statistics.median(times) if times else None}
         try:
             server = target.start()

@@ -101,6 +101,8 @@ class RealKafka:
             raise Unavailable("there is no java")
         # The script starts brokers for tests, with the quick compiler only; here the better one may work.
         environment = dict(os.environ, _JAVA_OPTIONS="-XX:TieredStopAtLevel=4 -Xmx1g")
+        # A download must not count as Kafka's start. If it fails, `start` reports why.
+        subprocess.run([self.script, "fetch"], capture_output=True, timeout=600, check=False)
         begin = time.monotonic()
         ran = subprocess.run([self.script, "start", "--brokers", str(brokers), "--port", "19392", "--dir", self.folder,
                               "group.initial.rebalance.delay.ms=0", f"default.replication.factor={brokers}"],
