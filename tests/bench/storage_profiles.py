@@ -1,11 +1,11 @@
-"""Compares the five storage profiles: python3 tests/bench/storage_profiles.py PROGRAM [PRODUCES]."""
+"""Compares the five storage profiles."""
 from __future__ import annotations
 
+import argparse
 import json
 import pathlib
 import resource
 import subprocess
-import sys
 import tempfile
 
 PROFILES = ("OBJECT_WAL", "OBJECT_WAL_ASYNC_OBJECT", "BOOKKEEPER_WAL_ONLY", "BOOKKEEPER_WAL_ASYNC_OBJECT",
@@ -41,14 +41,15 @@ def measure(program: str, profile: str, produces: int, folder: pathlib.Path) -> 
 
 
 def main() -> None:
-    if len(sys.argv) not in (2, 3):
-        sys.exit(__doc__)
-    produces = int(sys.argv[2]) if len(sys.argv) == 3 else 10_000
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("produces", type=int, nargs="?", default=10_000)
+    options = parser.parse_args()
     print("| Profile | Virtual ms per produce | CPU µs per produce | Object bytes each | Bookie bytes each |")
     print("|---|--:|--:|--:|--:|")
     with tempfile.TemporaryDirectory() as folder:
         for profile in PROFILES:
-            print(measure(sys.argv[1], profile, produces, pathlib.Path(folder)), flush=True)
+            print(measure(options.program, profile, options.produces, pathlib.Path(folder)), flush=True)
 
 
 if __name__ == "__main__":

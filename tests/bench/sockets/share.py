@@ -1,9 +1,10 @@
-"""Compares share consumption on Wavetank and kfake: python3 tests/bench/sockets/share.py PROGRAM [RECORDS].
+"""Compares share consumption on Wavetank and kfake.
 
 It needs Go and confluent-kafka 2.16. One consumer accepts records of 100 bytes from one partition.
 """
 from __future__ import annotations
 
+import argparse
 import contextlib
 import os
 import pathlib
@@ -59,12 +60,14 @@ def consume(bootstrap: str, pid: int, group: str, records: int) -> tuple[float, 
 
 
 def main() -> None:
-    if len(sys.argv) not in (2, 3):
-        sys.exit(__doc__)
-    records = int(sys.argv[2]) if len(sys.argv) == 3 else 300_000
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("records", type=int, nargs="?", default=300_000)
+    options = parser.parse_args()
+    records = options.records
     cache = os.path.expanduser("~/.cache/wavetank")
     os.makedirs(cache, exist_ok=True)
-    commands = {"wavetank": [sys.argv[1], "serve", "--no-record", "--exit-with-parent"],
+    commands = {"wavetank": [options.program, "serve", "--no-record", "--exit-with-parent"],
                 "kfake": [targets.build_kfake(cache), str(ROUNDS * LIMIT_S)]}
     results: dict[str, list[tuple[float, float]]] = {name: [] for name in commands}
     with contextlib.ExitStack() as stack:
