@@ -147,14 +147,14 @@ def runs(options: Options) -> Iterator[Row]:
     for runtime, design, limit in (("python", "pool", 0.7), ("go", "pool", 0.7), ("java", "relay", None)):
         service = searches.relay(runtime, design)
         faults = searches.faults_of(program(options), service)
-        what = f"CPU time of a run, {runtime}"
+        what = f"CPU time of a fault under --only, {runtime}"
         if options.baseline:
             faults = sorted(set(faults) & set(searches.faults_of(options.baseline, service)), key=faults.index)
-        own = of_few_rounds(options, partial(searches.cpu_seconds_of_run, program(options), service, faults))
+        own = of_few_rounds(options, partial(searches.cpu_seconds_of_fault, program(options), service, faults))
         if not options.baseline:
             yield Row(f"{what}, ms", 1000 * own, f"{len(faults)} faults")
             continue
-        other = of_few_rounds(options, partial(searches.cpu_seconds_of_run, options.baseline, service, faults))
+        other = of_few_rounds(options, partial(searches.cpu_seconds_of_fault, options.baseline, service, faults))
         yield Row(f"{what} ÷ the baseline's", own / other,
                   f"{1000 * own:.0f} / {1000 * other:.0f} ms, {len(faults)} faults", at_most=limit)
 
@@ -192,16 +192,16 @@ def database(options: Options) -> Iterator[Row]:
         service = searches.Service(searches.python("systems.stock", store), words)
         faults = [fault for fault in searches.faults_of(program(options), service, variables) if " by " in fault][:24]
         return 1000 * of_few_rounds(
-            options, partial(searches.cpu_seconds_of_run, program(options), service, faults, variables))
+            options, partial(searches.cpu_seconds_of_fault, program(options), service, faults, variables))
 
     check = ("--check", searches.python("systems.stock", "postgres", "print"))
     sqlite = cost("sqlite", ("--check", searches.python("systems.stock", "sqlite", "print")))
     inside = cost("postgres", ("--postgres", *check))
     with searches.real_postgres() as variables:
         outside = cost("postgres", ("--outside-port", variables["PGPORT"], *check), variables)
-    yield Row("CPU time of a run with --postgres − with SQLite, ms", inside - sqlite, f"{inside:.0f} − {sqlite:.0f} ms",
-              at_most=60)
-    yield Row("CPU time of a run with --postgres ÷ with --outside-port", inside / outside,
+    yield Row("CPU time of a fault with --postgres − with SQLite, ms", inside - sqlite,
+              f"{inside:.0f} − {sqlite:.0f} ms", at_most=60)
+    yield Row("CPU time of a fault with --postgres ÷ with --outside-port", inside / outside,
               f"{inside:.0f} / {outside:.0f} ms, without the outside server's own time", at_most=1)
 
 

@@ -133,10 +133,11 @@ def faults_of(program: str, service: Service, variables: dict[str, str] | None =
     return [line.removeprefix("fault").strip() for line in lines if line.startswith("fault ")]
 
 
-def cpu_seconds_of_run(program: str, service: Service, faults: list[str],
-                       variables: dict[str, str] | None = None) -> float:
+def cpu_seconds_of_fault(program: str, service: Service, faults: list[str],
+                         variables: dict[str, str] | None = None) -> float:
     """The runs without faults cost the same in a search of all these faults and in one of two.
 
+    Under `--only`, a fault can run twice: with records held back, and with the whole input.
     A second job would make its own snapshots, and slow down a CPU that shares its core.
     """
     def cost(chosen: list[str]) -> float:
