@@ -52,7 +52,7 @@ if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE MATCHES "^(Dev|Release)$" AND WT_OP
 endif()
 set(cluster_header pch_cluster.h)
 set(record_path "sim/kafka/handlers/(produce|fetch)" "sim/broker/(producer|derived|transaction_index|segments)"
-    "sim/stream/tail" "harness/core/runner[.]" "harness/journal/(boundary|output_hash|recorder|writer)[.]")
+    "sim/stream/tail" "harness/core/runner/runner[.]" "harness/core/journal/(boundary|output_hash|recorder|writer)[.]")
 if(EMSCRIPTEN)
   # The module is downloaded, so only what every record passes is optimised for speed, and the rest for size.
   set(CMAKE_CXX_FLAGS_DEV "-Oz")
@@ -64,7 +64,7 @@ elseif(SKBUILD AND CMAKE_BUILD_TYPE STREQUAL Dev)
   set(CMAKE_CXX_FLAGS_DEV "-Og -w")
   set(WT_HOT_OPTIMISATION -O2)
   list(APPEND WT_HOT_SOURCES ${record_path} "sim/kafka/wire/single_produce" "sim/broker/client_traffic"
-       "harness/journal/payloads" "harness/core/wall_clock" "harness/gateway/(connection|driver_sockets|large_frames)[.]")
+       "harness/core/journal/payloads" "harness/core/runner/wall_clock" "harness/host/gateway/(connection|driver_sockets|large_frames)[.]")
 endif()
 
 add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers

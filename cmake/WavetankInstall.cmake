@@ -82,7 +82,7 @@ function(wt_install_c_libraries target component)
     set(former ${target}_${soversion})
     wt_c_filter(${former} ${target} ${ARGN})
     set_target_properties(${former} PROPERTIES OUTPUT_NAME wavetank SUFFIX .so.${soversion})
-    target_sources(${former} PRIVATE ${wavetank_SOURCE_DIR}/harness/api/former_soname.c)
+    target_sources(${former} PRIVATE ${wavetank_SOURCE_DIR}/harness/embed/api/former_soname.c)
     target_compile_definitions(${former} PRIVATE
       WT_FORMER_SONAME="libwavetank.so.${soversion}" WT_RELEASE="${PROJECT_VERSION}")
     add_dependencies(${component}_libraries ${former})
@@ -102,7 +102,7 @@ endfunction()
 # include/wavetank, the C libraries and the package files.
 function(wt_install_public target component)
   set(map ${wavetank_SOURCE_DIR}/cmake/wavetank.map)
-  set_source_files_properties(${wavetank_SOURCE_DIR}/harness/api/cluster_compat.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set_source_files_properties(${wavetank_SOURCE_DIR}/harness/embed/api/cluster_compat.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   # A minor version may change the layout of public structs, so the soname carries it (docs/reference/releases.md).
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME wavetank

@@ -6,41 +6,42 @@ set(build "")
 if(commit)
   string(REPLACE "-dirty" ".dirty" build "+${commit}")
 endif()
-set_source_files_properties(journal/build_info.cc PROPERTIES COMPILE_DEFINITIONS WT_VERSION="${PROJECT_VERSION}${build}")
+set_source_files_properties(core/journal/build_info.cc PROPERTIES COMPILE_DEFINITIONS WT_VERSION="${PROJECT_VERSION}${build}")
 
-wt_library(session_core FOLDERS journal simulation timeline report control core DEPS cluster)
-include(report/pages/embed.cmake)
+wt_library(session_core FOLDERS core/journal core/simulation core/timeline core/report core/control core/runner DEPS cluster)
+include(core/report/pages/embed.cmake)
 if(EMSCRIPTEN)
   include(wasm/module.cmake)
   return()
 endif()
 
 # Asio, Beast and Protobuf's reflection would take a batch over its share of memory.
-set_source_files_properties(http/http_server.cc readers/http_reader.cc scenario/schema.cc system/asio_poller.cc
-                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(embed/http/http_server.cc process/readers/http_reader.cc replay/scenario/schema.cc
+                            host/system/asio_poller.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # The folders that this system leaves out. tests/source keeps the others from including them.
 if(WT_LINUX_FEATURES)
-  set(left_out system/windows system/generic refusals)
+  set(left_out host/system/windows host/system/generic embed/refusals campaign/refusals cli/refusals)
 else()
-  set(left_out system/linux process process_api agent skip launch cli/linux)
+  set(left_out host/system/linux process/supervisor campaign/process_api embed/agent frozen/skip test_command cli/launch
+               cli/linux)
   if(WIN32)
-    list(APPEND left_out system/posix)
+    list(APPEND left_out host/system/posix)
   else()
-    list(APPEND left_out system/windows)
+    list(APPEND left_out host/system/windows)
   endif()
 endif()
 
-wt_library(system FOLDERS system EXCEPT ${left_out} DEPS session_core cluster
+wt_library(system FOLDERS host/system EXCEPT ${left_out} DEPS session_core cluster
            LINK Threads::Threads "$<$<PLATFORM_ID:Windows>:ws2_32>")
 target_compile_definitions(wt_system PRIVATE $<$<BOOL:${WT_LINUX_FEATURES}>:WT_LINUX_FEATURES>)
-wt_library(process FOLDERS faults readers services process EXCEPT ${left_out} DEPS system cluster)
+wt_library(process FOLDERS process EXCEPT ${left_out} DEPS system cluster)
 if(WT_LINUX_FEATURES)
   include(process/shim.cmake)
 endif()
 
-wt_library(embed FOLDERS gateway config session traffic oracle search http api judge campaign agent process_api
-                         refusals/library
+wt_library(embed FOLDERS host/gateway host/config host/session check search embed/http embed/api
+                         campaign embed/agent embed/refusals
            EXCEPT ${left_out} DEPS process session_core cluster LINK OpenSSL::SSL)
 if(WIN32)
   target_compile_definitions(wt_embed PRIVATE "WAVETANK_API=__declspec(dllexport)" "WT_API=__declspec(dllexport)")
@@ -64,9 +65,9 @@ if(wt_program_lacks)
   return()
 endif()
 
-wt_library(tools FOLDERS scenario fuzzer convert skip launch cli refusals/program EXCEPT cli/program ${left_out} DEPS embed
-           LINK CLI11::CLI11 protobuf::libprotobuf)
-include(scenario/schema.cmake)
+wt_library(tools FOLDERS replay/scenario replay/fuzzer replay/convert frozen/skip test_command cli
+           EXCEPT cli/program ${left_out} DEPS embed LINK CLI11::CLI11 protobuf::libprotobuf)
+include(replay/scenario/schema.cmake)
 
 set(program wavetank)
 if(NOT WT_PROGRAM)  # The including project may have a target of that name.
@@ -79,14 +80,14 @@ wt_precompile(${program})
 target_link_libraries(${program} PRIVATE wt_tools)
 set(program_parts ${program} wt_tools)
 if(WT_LINUX_FEATURES)
-  include(skip/preload.cmake)
+  include(frozen/skip/preload.cmake)
   # Without optimisation it would be slower than malloc.
   add_library(wt_small_objects OBJECT cli/program/small_objects.cc)
   target_compile_options(wt_small_objects PRIVATE -O2)
   target_link_libraries(${program} PRIVATE wt_small_objects)
   list(APPEND program_parts wt_small_objects wt_preload wt_preload_image)
 elseif(WIN32)
-  target_sources(${program} PRIVATE system/windows/program.rc)
+  target_sources(${program} PRIVATE host/system/windows/program.rc)
   set_target_properties(${program} PROPERTIES ARCHIVE_OUTPUT_NAME wavetank-program)  # The other import library is the DLL's.
 endif()
 # The library finds the program by this link, wherever the including project collects its libraries. A DLL lies beside it.

@@ -38,11 +38,11 @@ endif()
 # The sources of tests/unit that this system leaves out.
 set(left_out "")
 if(NOT WT_LINUX_FEATURES)
-  list(APPEND left_out skip/ ".*_linux_test"
-       "search/(call_tap|campaign_oracle|false_passes|library|options|peer_traffic|resources|wire_tap)_test")
+  list(APPEND left_out frozen/skip/ process/ test_command/ ".*_linux_test"
+       "search/(campaign_oracle|false_passes|library|options|resources)_test")
 endif()
 if(NOT LINUX)
-  list(APPEND left_out "cli/(program|workers)_test")  # They use /proc and seccomp.
+  list(APPEND left_out cli/program_test replay/fuzzer/workers_test)  # They use /proc and seccomp.
 endif()
 if(WIN32)
   list(APPEND left_out ".*_posix_test")
@@ -58,12 +58,12 @@ wt_tests(unit TIMEOUT 900 FOLDERS ${WT_UNIT} EXCEPT ${left_out} DEPS tools echo
          LINK $<TARGET_NAME_IF_EXISTS:rapidcheck> $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka> $<TARGET_NAME_IF_EXISTS:protobuf_types>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 target_compile_definitions(unit_tests PRIVATE WT_HAS_LINUX_FEATURES=$<BOOL:${WT_LINUX_FEATURES}>)
-if(WT_LINUX_FEATURES AND TEST unit.gateway)
-  file(GLOB tags unit/gateway/*.cc)
+if(WT_LINUX_FEATURES AND TEST unit.host.gateway)
+  file(GLOB tags unit/host/gateway/*.cc)
   list(TRANSFORM tags REPLACE "^.*/(.*)[.]cc$" "[#\\1]")
   list(JOIN tags , tags)
-  wt_catch_test(unit.gateway.asio "unit;quick" 900 unit_tests --filenames-as-tags "${tags}")
-  set_tests_properties(unit.gateway.asio PROPERTIES ENVIRONMENT WT_POLLER=asio)
+  wt_catch_test(unit.host.gateway.asio "unit;quick" 900 unit_tests --filenames-as-tags "${tags}")
+  set_tests_properties(unit.host.gateway.asio PROPERTIES ENVIRONMENT WT_POLLER=asio)
 endif()
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

@@ -6,15 +6,15 @@
 #include <cstdio>
 #include <utility>
 
-#include "harness/api/search_errors.h"
 #include "harness/campaign/campaign_assertions.h"
 #include "harness/campaign/campaign_candidates.h"
 #include "harness/campaign/campaign_explain.h"
 #include "harness/campaign/run_port.h"
+#include "harness/embed/api/search_errors.h"
+#include "harness/host/system/kept_recordings.h"
+#include "harness/host/system/worker_pool.h"
 #include "harness/search/console.h"
 #include "harness/search/outage_stage.h"
-#include "harness/system/kept_recordings.h"
-#include "harness/system/worker_pool.h"
 
 namespace wavetank {
 inline namespace v1 {

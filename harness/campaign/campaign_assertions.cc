@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "harness/campaign/campaign_run.h"
-#include "harness/system/memory.h"
+#include "harness/host/system/memory.h"
 
 namespace wavetank {
 inline namespace v1 {

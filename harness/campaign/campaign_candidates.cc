@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/api/cluster_impl.h"
-#include "harness/simulation/rule_request.h"
+#include "harness/core/simulation/rule_request.h"
+#include "harness/embed/api/cluster_impl.h"
 
 namespace wavetank {
 inline namespace v1 {

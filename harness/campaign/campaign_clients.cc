@@ -7,11 +7,11 @@
 #include <exception>
 #include <utility>
 
-#include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_run.h"
-#include "harness/journal/json_access.h"
-#include "harness/simulation/campaign_notes.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/simulation/campaign_notes.h"
+#include "harness/core/timeline/text.h"
+#include "harness/embed/api/cluster_impl.h"
 #include "sim/formats/murmur2.h"
 #include "sim/formats/text/utf8.h"
 

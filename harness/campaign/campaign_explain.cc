@@ -9,14 +9,14 @@
 #include <system_error>
 #include <typeindex>
 
-#include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_run.h"
-#include "harness/journal/paths.h"
-#include "harness/report/run_report.h"
-#include "harness/session/recording_snapshot.h"
-#include "harness/system/kept_recordings.h"
-#include "harness/timeline/event.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/paths.h"
+#include "harness/core/report/run_report.h"
+#include "harness/core/timeline/event.h"
+#include "harness/core/timeline/text.h"
+#include "harness/embed/api/cluster_impl.h"
+#include "harness/host/session/recording_snapshot.h"
+#include "harness/host/system/kept_recordings.h"
 
 namespace wavetank {
 inline namespace v1 {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/campaign/campaign_functions.h"
-#include "harness/faults/fault.h"
+#include "harness/process/faults/fault.h"
 #include "wavetank/campaign.h"
 
 namespace wavetank {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_explain.h"
+#include "harness/embed/api/cluster_impl.h"
 
 namespace wavetank {
 inline namespace v1 {

@@ -11,8 +11,8 @@
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_processes.h"
 #include "harness/campaign/run_tally.h"
-#include "harness/system/scratch.h"
-#include "harness/system/this_process.h"
+#include "harness/host/system/scratch.h"
+#include "harness/host/system/this_process.h"
 
 namespace wavetank {
 inline namespace v1 {

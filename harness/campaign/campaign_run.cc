@@ -8,14 +8,14 @@
 #include <exception>
 #include <utility>
 
-#include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_assertions.h"
 #include "harness/campaign/campaign_processes.h"
 #include "harness/campaign/run_judge.h"
 #include "harness/campaign/run_port.h"
-#include "harness/journal/json_access.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/simulation/campaign_notes.h"
+#include "harness/embed/api/cluster_impl.h"
 #include "harness/search/virtual_runner.h"
-#include "harness/simulation/campaign_notes.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/kernel/warnings.h"
 

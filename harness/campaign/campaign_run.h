@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "harness/campaign/campaign_faults.h"
+#include "harness/check/traffic/taps.h"
 #include "harness/search/fault_steps.h"
 #include "harness/search/player.h"
-#include "harness/traffic/taps.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 #include "wavetank/campaign.h"

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_port.h"
+#include "harness/embed/api/cluster_impl.h"
 #include "harness/search/virtual_runner.h"
 
 namespace wavetank {

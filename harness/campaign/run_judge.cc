@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "harness/campaign/run_tally.h"
-#include "harness/journal/json_access.h"
-#include "harness/judge/damage_watch.h"
-#include "harness/simulation/campaign_notes.h"
-#include "harness/timeline/text.h"
+#include "harness/check/judge/damage_watch.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/simulation/campaign_notes.h"
+#include "harness/core/timeline/text.h"
 #include "sim/cluster/topic_names.h"
 #include "sim/controller/names.h"
 

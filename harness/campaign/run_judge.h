@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/judge/exactly_once.h"
-#include "harness/judge/judge.h"
+#include "harness/check/judge/exactly_once.h"
+#include "harness/check/judge/judge.h"
 #include "harness/search/player.h"
 
 namespace wavetank {

@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/api/cluster_impl.h"
-#include "harness/services/settling.h"
+#include "harness/embed/api/cluster_impl.h"
+#include "harness/process/services/settling.h"
 #include "sim/kernel/warnings.h"
 
 namespace wavetank {

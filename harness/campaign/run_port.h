@@ -6,7 +6,7 @@
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/client_port.h"
 #include "harness/campaign/run_processes.h"
-#include "harness/session/session.h"
+#include "harness/host/session/session.h"
 
 namespace wavetank {
 inline namespace v1 {

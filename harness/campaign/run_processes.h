@@ -1,5 +1,5 @@
-// All that a campaign knows of the simulated processes of a run. harness/process_api implements it, and
-// attaches it to the run's port when the program starts its first process.
+// All that a campaign knows of the simulated processes of a run. harness/campaign/process_api implements it,
+// and attaches it to the run's port when the program starts its first process.
 #pragma once
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 #include <cinttypes>
 #include <cstdio>
 
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
 
 namespace wavetank {
 inline namespace v1 {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/cli/clock_command.h"
-#include "harness/journal/resume_point.h"
-#include "harness/session/session.h"
+#include "harness/core/journal/resume_point.h"
+#include "harness/host/session/session.h"
 
 namespace wt::harness::cli {
 

@@ -3,11 +3,11 @@
 #include <filesystem>
 #include <fstream>
 
+#include "harness/check/traffic/history_reader.h"
 #include "harness/cli/commands.h"
-#include "harness/convert/conversion.h"
-#include "harness/journal/paths.h"
-#include "harness/timeline/text.h"
-#include "harness/traffic/history_reader.h"
+#include "harness/core/journal/paths.h"
+#include "harness/core/timeline/text.h"
+#include "harness/replay/convert/conversion.h"
 
 namespace wt::harness::cli {
 namespace {

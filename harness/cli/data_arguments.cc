@@ -5,7 +5,7 @@
 #include <charconv>
 
 #include "absl/strings/str_cat.h"
-#include "harness/system/data_files.h"
+#include "harness/host/system/data_files.h"
 
 namespace wt::harness::cli {
 namespace {

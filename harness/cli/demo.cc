@@ -3,9 +3,9 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/demo_client.h"
-#include "harness/http/http_server.h"
-#include "harness/http/session_backend.h"
-#include "harness/simulation/replay_session.h"
+#include "harness/core/simulation/replay_session.h"
+#include "harness/embed/http/http_server.h"
+#include "harness/embed/http/session_backend.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {

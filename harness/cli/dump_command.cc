@@ -8,9 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/serve_data.h"
-#include "harness/system/files.h"
-#include "harness/system/sockets.h"
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/files.h"
+#include "harness/host/system/sockets.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness::cli {

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <memory>
 
-#include "harness/http/session_backend.h"
+#include "harness/embed/http/session_backend.h"
 
 namespace wt::harness::cli {
 

@@ -10,15 +10,15 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/fuzz_format.h"
-#include "harness/fuzzer/campaign.h"
-#include "harness/fuzzer/guide.h"
-#include "harness/journal/build_info.h"
-#include "harness/journal/paths.h"
-#include "harness/journal/text_file.h"
-#include "harness/simulation/check_names.h"
-#include "harness/system/this_process.h"
-#include "harness/system/worker_pool.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/build_info.h"
+#include "harness/core/journal/paths.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/core/simulation/check_names.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/this_process.h"
+#include "harness/host/system/worker_pool.h"
+#include "harness/replay/fuzzer/campaign.h"
+#include "harness/replay/fuzzer/guide.h"
 
 namespace wt::harness::cli {
 namespace {

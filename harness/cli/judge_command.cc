@@ -5,10 +5,10 @@
 #include <iostream>
 
 #include "harness/cli/commands.h"
-#include "harness/journal/text_file.h"
-#include "harness/scenario/history_file.h"
-#include "harness/simulation/check_names.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/core/simulation/check_names.h"
+#include "harness/core/timeline/text.h"
+#include "harness/replay/scenario/history_file.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {

@@ -1,6 +1,6 @@
 #include "harness/cli/demo_client.h"
-#include "harness/system/ip_address.h"
-#include "harness/system/sockets.h"
+#include "harness/host/system/ip_address.h"
+#include "harness/host/system/sockets.h"
 
 namespace wt::harness::cli {
 namespace {

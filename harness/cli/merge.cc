@@ -12,12 +12,12 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/fuzz_format.h"
-#include "harness/journal/build_info.h"
-#include "harness/journal/json_access.h"
-#include "harness/journal/paths.h"
-#include "harness/journal/text_file.h"
-#include "harness/system/file_names.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/build_info.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/journal/paths.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/file_names.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {

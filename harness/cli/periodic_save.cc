@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "harness/core/session_core.h"
-#include "harness/journal/json_access.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/runner/session_core.h"
+#include "harness/core/timeline/text.h"
 #include "sim/cluster/dump/restart.h"
 
 namespace wt::harness::cli {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/system/data_files.h"
+#include "harness/host/system/data_files.h"
 
 namespace wt::harness {
 class SessionCore;

@@ -8,17 +8,17 @@
 #include <optional>
 
 #include "harness/cli/commands.h"
-#include "harness/http/http_server.h"
-#include "harness/http/session_backend.h"
-#include "harness/journal/paths.h"
-#include "harness/journal/text_file.h"
-#include "harness/scenario/play.h"
-#include "harness/scenario/schema.h"
-#include "harness/simulation/check_names.h"
-#include "harness/system/child.h"
-#include "harness/system/file_names.h"
-#include "harness/system/signals.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/paths.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/core/simulation/check_names.h"
+#include "harness/core/timeline/text.h"
+#include "harness/embed/http/http_server.h"
+#include "harness/embed/http/session_backend.h"
+#include "harness/host/system/child.h"
+#include "harness/host/system/file_names.h"
+#include "harness/host/system/signals.h"
+#include "harness/replay/scenario/play.h"
+#include "harness/replay/scenario/schema.h"
 
 namespace wt::harness::cli {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/periodic_save.h"
-#include "harness/system/data_files.h"
+#include "harness/host/system/data_files.h"
 
 namespace wt::harness::cli {
 

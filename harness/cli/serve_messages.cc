@@ -3,9 +3,9 @@
 #include <cstdio>
 #include <utility>
 
-#include "harness/config/client_login.h"
-#include "harness/simulation/controller_listeners.h"
-#include "harness/timeline/text.h"
+#include "harness/core/simulation/controller_listeners.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/config/client_login.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/formats/token/token.h"

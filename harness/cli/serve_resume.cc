@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include "absl/strings/str_cat.h"
-#include "harness/journal/json_access.h"
-#include "harness/simulation/replay_session.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/simulation/replay_session.h"
+#include "harness/core/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/cli/arguments.h"
-#include "harness/journal/resume_point.h"
+#include "harness/core/journal/resume_point.h"
 
 namespace wt::harness::cli {
 

@@ -2,7 +2,7 @@
 #include <cstdio>
 
 #include "harness/cli/commands.h"
-#include "harness/journal/build_info.h"
+#include "harness/core/journal/build_info.h"
 
 namespace wt::harness::cli {
 

@@ -47,10 +47,10 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   target_link_options(wt_shim PRIVATE -fno-sanitize=all LINKER:-z,defs LINKER:-z,now LINKER:-z,initfirst)
   add_custom_command(OUTPUT ${shim_image} DEPENDS wt_shim VERBATIM
     COMMAND ${CMAKE_COMMAND} -DLIBRARY=$<TARGET_FILE:wt_shim> -DSOURCE=${shim_image} -DNAME=wavetank_shim
-            -P ${CMAKE_CURRENT_LIST_DIR}/../skip/preload.cmake)
+            -P ${CMAKE_CURRENT_LIST_DIR}/../frozen/skip/preload.cmake)
 
   # The loader is no target, because a project's flags for coverage or profiles would need libc.
-  file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/protocol.h address REGEX "define WT_LOADER_ADDRESS")
+  file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/shim/protocol.h address REGEX "define WT_LOADER_ADDRESS")
   string(REGEX MATCH "0x.*" address "${address}")
   execute_process(COMMAND ${plain_compiler} -nostdlib -Wl,--version OUTPUT_VARIABLE linker ERROR_QUIET)
   set(placement --image-base)
@@ -63,7 +63,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
     COMMAND ${plain_compiler} ${freestanding} -std=gnu11 -D_GNU_SOURCE -I${wavetank_SOURCE_DIR} -fPIE -fvisibility=hidden
             -static -nostdlib -Wl,${placement}=${address},--no-relax ${sources} -o ${loader}
     COMMAND ${CMAKE_COMMAND} -DLIBRARY=${loader} -DSOURCE=${loader_image} -DNAME=wavetank_loader
-            -P ${CMAKE_CURRENT_LIST_DIR}/../skip/preload.cmake)
+            -P ${CMAKE_CURRENT_LIST_DIR}/../frozen/skip/preload.cmake)
 else()
   foreach(name shim loader)
     file(CONFIGURE OUTPUT ${${name}_image} CONTENT

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "harness/oracle/progress.h"
-#include "harness/timeline/text.h"
+#include "harness/check/oracle/progress.h"
+#include "harness/core/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "harness/oracle/oracle.h"
+#include "harness/check/oracle/oracle.h"
 #include "harness/search/evidence.h"
 #include "harness/search/loop.h"
 

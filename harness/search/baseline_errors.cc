@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <set>
 
+#include "harness/core/timeline/text.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
 #include "harness/search/run_folder.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/oracle/account.h"
+#include "harness/check/oracle/account.h"
+#include "harness/core/timeline/text.h"
 #include "harness/search/virtual_runner.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "harness/oracle/decision.h"
+#include "harness/check/oracle/decision.h"
 #include "harness/search/player.h"
 
 namespace wt::harness::search {

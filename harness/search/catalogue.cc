@@ -9,9 +9,9 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/faults/counted.h"
-#include "harness/timeline/glob.h"
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/glob.h"
+#include "harness/core/timeline/text.h"
+#include "harness/process/faults/counted.h"
 
 namespace wt::harness::search {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstdio>
 #include <string>
 
-#include "harness/system/this_process.h"
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/this_process.h"
 
 namespace wt::harness::search {
 

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <thread>
 
-#include "harness/oracle/progress.h"
+#include "harness/check/oracle/progress.h"
 #include "harness/search/run_folder.h"
 #include "sim/formats/text/utf8.h"
 

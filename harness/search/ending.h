@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/core/wall_clock.h"
+#include "harness/core/runner/wall_clock.h"
 #include "harness/search/names.h"
 
 namespace wt::harness::search {

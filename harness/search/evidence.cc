@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "harness/oracle/stages.h"
+#include "harness/check/oracle/stages.h"
+#include "harness/core/timeline/text.h"
 #include "harness/search/command_output.h"
 #include "harness/search/timeline_views.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

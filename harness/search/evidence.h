@@ -1,7 +1,7 @@
 // What the report of a failure shows besides its sentence.
 #pragma once
 
-#include "harness/oracle/oracle.h"
+#include "harness/check/oracle/oracle.h"
 #include "harness/search/outcome.h"
 
 namespace wt::harness::search {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/simulation/rule_request.h"
+#include "harness/core/simulation/rule_request.h"
 
 namespace wt::harness::search {
 

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <utility>
 
-#include "harness/report/run_report.h"
+#include "harness/core/report/run_report.h"
+#include "harness/core/timeline/text.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/timeline_views.h"
-#include "harness/timeline/text.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::search {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "harness/oracle/writes.h"
+#include "harness/check/oracle/writes.h"
+#include "harness/core/timeline/text.h"
 #include "harness/search/survey.h"
 #include "harness/search/virtual_runner.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

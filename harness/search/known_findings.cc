@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <absl/strings/str_join.h>
 
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

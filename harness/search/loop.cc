@@ -7,10 +7,10 @@
 #include <set>
 #include <utility>
 
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/worker_pool.h"
 #include "harness/search/finding_files.h"
 #include "harness/search/known_findings.h"
-#include "harness/system/worker_pool.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

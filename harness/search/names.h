@@ -1,8 +1,8 @@
 // The names of histories, verdicts and JSON that this folder uses without their namespaces.
 #pragma once
 
-#include "harness/oracle/baseline.h"
-#include "harness/traffic/json_access.h"
+#include "harness/check/oracle/baseline.h"
+#include "harness/check/traffic/json_access.h"
 
 namespace wt::harness::search {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/services/run_length.h"
-#include "harness/simulation/rule_request.h"
+#include "harness/core/simulation/rule_request.h"
+#include "harness/process/services/run_length.h"
 
 namespace wt::harness::search {
 namespace {

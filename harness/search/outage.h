@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/faults/retries.h"
+#include "harness/host/session/session.h"
+#include "harness/process/faults/retries.h"
 #include "harness/search/names.h"
 #include "harness/search/trial.h"
-#include "harness/session/session.h"
 
 namespace wt::harness::search {
 

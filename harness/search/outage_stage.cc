@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/oracle/oracle.h"
+#include "harness/check/oracle/oracle.h"
+#include "harness/core/timeline/text.h"
 #include "harness/search/deploys.h"
 #include "harness/search/sites.h"
 #include "harness/search/survey.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/oracle/excuses.h"
+#include "harness/check/oracle/excuses.h"
 #include "harness/search/names.h"
 
 namespace wt::harness::search {

@@ -9,7 +9,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "harness/system/memory.h"
+#include "harness/host/system/memory.h"
 
 namespace wt::harness::search {
 namespace {

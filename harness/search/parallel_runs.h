@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
+#include "harness/host/system/worker_pool.h"
 #include "harness/search/player.h"
-#include "harness/system/worker_pool.h"
 
 namespace wt::harness::search {
 

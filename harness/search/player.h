@@ -1,14 +1,14 @@
-// Plays runs in virtual time. harness/api implements it for a user's function, and the command gives that a
-// function which starts the services.
+// Plays runs in virtual time. harness/embed/api implements it for a user's function, and the command gives
+// that a function which starts the services.
 #pragma once
 
 #include <memory>
 
-#include "harness/faults/counted.h"
+#include "harness/process/faults/counted.h"
+#include "harness/process/services/call.h"
+#include "harness/process/services/surroundings.h"
 #include "harness/search/loop.h"
 #include "harness/search/recovery.h"
-#include "harness/services/call.h"
-#include "harness/services/surroundings.h"
 
 namespace wt::harness::search {
 

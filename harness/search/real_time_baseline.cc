@@ -5,12 +5,12 @@
 #include <filesystem>
 #include <set>
 
-#include "harness/oracle/progress.h"
+#include "harness/check/oracle/progress.h"
+#include "harness/host/system/worker_pool.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
 #include "harness/search/real_time_runner.h"
 #include "harness/search/sites.h"
-#include "harness/system/worker_pool.h"
 
 namespace wt::harness::search {
 namespace {

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <filesystem>
 
-#include "harness/oracle/decision.h"
-#include "harness/oracle/progress.h"
+#include "harness/check/oracle/decision.h"
+#include "harness/check/oracle/progress.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
 

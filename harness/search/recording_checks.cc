@@ -1,10 +1,10 @@
 #include "harness/search/recording_checks.h"
 
-#include "harness/oracle/anomalies.h"
-#include "harness/oracle/habits.h"
+#include "harness/check/oracle/anomalies.h"
+#include "harness/check/oracle/habits.h"
+#include "harness/check/traffic/history_reader.h"
+#include "harness/core/timeline/text.h"
 #include "harness/search/summary.h"
-#include "harness/timeline/text.h"
-#include "harness/traffic/history_reader.h"
 
 namespace wt::harness::search {
 

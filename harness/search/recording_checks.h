@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/oracle/roles.h"
+#include "harness/check/oracle/roles.h"
 #include "sim/kernel/status.h"
 
 namespace wt::harness::search {

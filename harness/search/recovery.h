@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/services/call.h"
+#include "harness/process/services/call.h"
 
 namespace wt::harness::search {
 

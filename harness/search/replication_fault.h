@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/host/session/session.h"
 #include "harness/search/names.h"
 #include "harness/search/trial.h"
-#include "harness/session/session.h"
 
 namespace wt::harness::search {
 

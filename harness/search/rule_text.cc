@@ -6,8 +6,8 @@
 
 #include <utility>
 
-#include "harness/timeline/glob.h"
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/glob.h"
+#include "harness/core/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <filesystem>
 
-#include "harness/core/wall_clock.h"
-#include "harness/system/this_process.h"
-#include "harness/traffic/history_reader.h"
+#include "harness/check/traffic/history_reader.h"
+#include "harness/core/runner/wall_clock.h"
+#include "harness/host/system/this_process.h"
 
 namespace wt::harness::search {
 

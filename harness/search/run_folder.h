@@ -22,8 +22,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/host/system/scratch.h"
 #include "harness/search/names.h"
-#include "harness/system/scratch.h"
 #include "sim/kernel/status.h"
 
 namespace wt::harness::search {

@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/faults/table.h"
-#include "harness/oracle/record_names.h"
-#include "harness/services/surroundings.h"
-#include "harness/timeline/text.h"
+#include "harness/check/oracle/record_names.h"
+#include "harness/core/timeline/text.h"
+#include "harness/process/faults/table.h"
+#include "harness/process/services/surroundings.h"
 
 namespace wt::harness::search {
 namespace {

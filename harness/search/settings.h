@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/oracle/promises.h"
-#include "harness/oracle/roles.h"
+#include "harness/check/oracle/promises.h"
+#include "harness/check/oracle/roles.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::search {

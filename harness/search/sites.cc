@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/journal/build_info.h"
+#include "harness/core/journal/build_info.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness::search {

@@ -8,10 +8,10 @@
 #include <span>
 #include <utility>
 
+#include "harness/core/timeline/text.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/summary.h"
 #include "harness/search/timeline_views.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

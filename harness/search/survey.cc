@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/oracle/oracle.h"
+#include "harness/check/oracle/oracle.h"
 #include "harness/search/input_topics.h"
 #include "harness/search/paths.h"
 #include "harness/search/sites.h"

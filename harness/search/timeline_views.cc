@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/timeline/text.h"
 #include "harness/search/command_output.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/faults/fault.h"
+#include "harness/process/faults/fault.h"
 
 namespace wt::harness::search {
 

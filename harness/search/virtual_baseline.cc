@@ -6,6 +6,9 @@
 #include <set>
 #include <tuple>
 
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/resources.h"
+#include "harness/host/system/this_process.h"
 #include "harness/search/assessment.h"
 #include "harness/search/baseline_errors.h"
 #include "harness/search/command_output.h"
@@ -15,9 +18,6 @@
 #include "harness/search/paths.h"
 #include "harness/search/sites.h"
 #include "harness/search/virtual_runner.h"
-#include "harness/system/resources.h"
-#include "harness/system/this_process.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {

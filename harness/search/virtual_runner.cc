@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "harness/oracle/decision.h"
+#include "harness/check/oracle/decision.h"
 #include "harness/search/assessment.h"
 #include "harness/search/call_facts.h"
 #include "harness/search/command_output.h"

@@ -3,8 +3,8 @@
 
 #include <variant>
 
-#include "harness/oracle/decision.h"
-#include "harness/oracle/serial_ids.h"
+#include "harness/check/oracle/decision.h"
+#include "harness/check/oracle/serial_ids.h"
 #include "harness/search/held_input.h"
 #include "harness/search/input_topics.h"
 #include "harness/search/player.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/core/core_backend.h"
+#include "harness/core/runner/core_backend.h"
 #include "harness/wasm/refusals.h"
 
 namespace wt::harness::wasm {

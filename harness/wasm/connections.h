@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/core/runner.h"
+#include "harness/core/runner/runner.h"
 #include "harness/wasm/imports.h"
 
 namespace wt::harness::wasm {

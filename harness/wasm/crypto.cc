@@ -5,7 +5,7 @@
 #include <md5.h>
 #include <sha2.h>
 
-#include "harness/config/key_types.h"
+#include "harness/host/config/key_types.h"
 #include "harness/wasm/imports.h"
 
 namespace wt::crypto {

@@ -2,7 +2,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "harness/system/data_files.h"
+#include "harness/host/system/data_files.h"
 #include "harness/wasm/imports.h"
 
 namespace wt::harness {

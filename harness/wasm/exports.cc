@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/cli/commands.h"
-#include "harness/journal/json_access.h"
+#include "harness/core/journal/json_access.h"
 #include "harness/wasm/server.h"
 
 #define WT_EXPORT(name) extern "C" __attribute__((export_name(#name)))

@@ -1,14 +1,14 @@
 # The WebAssembly module bin/wavetank.wasm. It has no generated JavaScript: packages/node/wasm/engine.js loads it.
 
 # These sources of the native program need no thread, socket or OpenSSL. refusals.cc stands in for their neighbours.
-file(GLOB shared CONFIGURE_DEPENDS config/*.cc)
+file(GLOB shared CONFIGURE_DEPENDS host/config/*.cc)
 list(FILTER shared EXCLUDE REGEX "/key_(sets|stores|types)[.]cc$")
-file(GLOB traffic CONFIGURE_DEPENDS traffic/*.cc)
-list(APPEND shared ${traffic} oracle/habits.cc oracle/roles.cc oracle/sides.cc session/client_warnings.cc)
+file(GLOB traffic CONFIGURE_DEPENDS check/traffic/*.cc)
+list(APPEND shared ${traffic} check/oracle/habits.cc check/oracle/roles.cc check/oracle/sides.cc check/client_warnings.cc)
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
-            cli/periodic_save.cc cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc
-            system/bare_load_note.cc system/data_files.cc system/environment.cc system/files.cc system/ip_address.cc
-            system/memory_sink.cc)
+            cli/periodic_save.cc cli/serve_resume.cc cli/version.cc host/gateway/principal_rules.cc
+            host/system/bare_load_note.cc host/system/data_files.cc host/system/environment.cc host/system/files.cc host/system/ip_address.cc
+            host/system/memory_sink.cc)
 wt_unity_build(wt_shared)
 wt_precompile(wt_shared cluster)
 target_link_libraries(wt_shared PUBLIC wt_session_core)

@@ -8,10 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "harness/cli/scenario_arguments.h"
-#include "harness/config/key_sets.h"
-#include "harness/config/key_stores.h"
-#include "harness/core/command_effects.h"
-#include "harness/system/signals.h"
+#include "harness/core/runner/command_effects.h"
+#include "harness/host/config/key_sets.h"
+#include "harness/host/config/key_stores.h"
+#include "harness/host/system/signals.h"
 #include "sim/cluster/key_store_configs.h"
 
 namespace wt::harness {

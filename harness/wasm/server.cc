@@ -10,14 +10,14 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "harness/config/key_stores.h"
-#include "harness/config/listener_ports.h"
-#include "harness/config/pulsar_settings.h"
-#include "harness/control/http_rules.h"
-#include "harness/gateway/socket_settings.h"
-#include "harness/journal/json_access.h"
-#include "harness/session/client_warnings.h"
-#include "harness/timeline/text.h"
+#include "harness/check/client_warnings.h"
+#include "harness/core/control/http_rules.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/config/key_stores.h"
+#include "harness/host/config/listener_ports.h"
+#include "harness/host/config/pulsar_settings.h"
+#include "harness/host/gateway/socket_settings.h"
 
 namespace wt::harness::wasm {
 namespace {

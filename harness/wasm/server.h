@@ -14,7 +14,7 @@
 #include "harness/cli/serve_data.h"
 #include "harness/cli/serve_messages.h"
 #include "harness/cli/serve_resume.h"
-#include "harness/system/memory_sink.h"
+#include "harness/host/system/memory_sink.h"
 #include "harness/wasm/backend.h"
 #include "harness/wasm/connections.h"
 

@@ -69,7 +69,7 @@ def playground(place: Place, packed: bytes, licences: str) -> str:
     source = place.root / "harness/wasm/playground"
     parts = {path.name: path.read_text() for path in source.iterdir()}
     parts["engine.js"] = (place.sources / "node/wasm/engine.js").read_text()
-    parts["look.css"] = (place.root / "harness/report/pages/look.css").read_text()
+    parts["look.css"] = (place.root / "harness/core/report/pages/look.css").read_text()
     parts["wavetank.wasm.gz"] = base64.b64encode(packed).decode()
     parts["licences"] = json.dumps(licences).replace("<", "\\u003c")
     return re.sub(r"\{\{([\w.]+)\}\}", lambda found: parts[found[1]], parts["playground.html"])

@@ -1,6 +1,6 @@
 // Who may connect, and how clients say who they are. All brokers have the same settings.
 //
-// Of TLS the simulation knows the name only: it sees the plain text (harness/gateway).
+// Of TLS the simulation knows the name only: it sees the plain text (harness/host/gateway).
 #pragma once
 
 #include <map>

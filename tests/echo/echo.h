@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/journal/simulated.h"
+#include "harness/core/journal/simulated.h"
 
 namespace wt::harness {
 

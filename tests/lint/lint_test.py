@@ -34,7 +34,7 @@ OLD = {
     "packages/go/rules.go": BAD_PRINTF.format("Old") + "var   unformatted = 1\n",
     f"{JAVA}/Json.java": RAW_TYPE.format("Json"),
     "packages/node/index.js": "exports.old = function(untyped) { const unused = 1; return untyped; };\n",
-    "harness/report/pages/shared.js": "function shared(untyped) { debugger; return untyped; }\n",
+    "harness/core/report/pages/shared.js": "function shared(untyped) { debugger; return untyped; }\n",
     "dev": "#!/bin/sh\necho $1\n",
 }
 PRIVATE_NAME = ('#include "sim/kernel/time.h"\nnamespace {{\nint helper{0}() {{ return 0; }}\n}}  // namespace\n'
@@ -48,7 +48,7 @@ CLEAN = {
     f"{JAVA}/Clean.java": "package wavetank;\nclass Clean { Json json = new Json(); }\n",
     "packages/node/clean.js": "exports.clean = require('./index.js').old(process.pid);\n",
     "packages/node/test/untyped.test.js": "exports.untyped = a => a;\n",
-    "harness/report/pages/clean.js": "document.title = shared('title');\n",
+    "harness/core/report/pages/clean.js": "document.title = shared('title');\n",
     "tools/clean.sh": '#!/bin/sh\necho "$1"\n',
 }
 # Each entry is a file's text, and a pattern that must follow its name in the output.
@@ -75,7 +75,7 @@ TYPE_ERRORS = {
     f"{JAVA}/Wrong.java": ('package wavetank;\nclass Wrong { int number = "text"; }\n', ":2: error: incompatible"),
     "packages/node/wrong.ts": ("export const number: number = 'text';\n", r"\(1,\d+\): error TS2322"),
     "packages/node/untyped.js": ("exports.untyped = a => a;\n", r"\(1,\d+\): error TS7006"),
-    "harness/report/pages/wrong.js": ("undeclared();\n", r"\(1,\d+\): error TS2304"),
+    "harness/core/report/pages/wrong.js": ("undeclared();\n", r"\(1,\d+\): error TS2304"),
 }
 
 

@@ -74,7 +74,7 @@ class Parts(unittest.TestCase):
         for tier in ("unit", "property", "conformance"):
             program = str(Path(BUILD, f"bin/{tier}_tests").resolve())
             commands = [test["command"] for test in tests if test.get("command", [""])[0].endswith(f"/{tier}_tests")
-                        and test["name"] != "unit.gateway.asio"]  # It repeats its cases with the other poller.
+                        and test["name"] != "unit.host.gateway.asio"]  # It repeats its cases with the other poller.
             runs = Counter(case for command in commands
                            for case in output_of(*command, "--list-test-names-only").splitlines())
             cases = output_of(program, "--list-test-names-only").splitlines()

@@ -37,7 +37,7 @@ def _sanitized(summary: str, selection: str) -> Part:
     return Part(f"Under sanitizers: {summary}", (f"./dev test asan --all {selection}",), ignores=_NOT_BUILT)
 
 
-_SEARCHES = r"explore|^unit\.(search|oracle)"
+_SEARCHES = r"explore|^unit\.(search|process|check\.oracle)"
 _UNITS = r"^(unit|property)\."
 _SIMULATION = r"^(scenario|conformance|fuzz|sanitizers)\."
 _PACKAGES = ("./dev package --quick",)

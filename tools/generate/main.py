@@ -46,7 +46,7 @@ def generated_files(document: Schema, points: Schema) -> dict[str, str]:
     api = read_api(document)
     simulated = read_api(document, with_session=False)
     return {
-        "harness/scenario/scenario.proto": scenario_schema.render(simulated),
+        "harness/replay/scenario/scenario.proto": scenario_schema.render(simulated),
         "include/wavetank/api.h": cpp_api.render(simulated),
         "include/wavetank/compat/api.h": cpp_api.render_compat(simulated),
         "packages/go/api/api.go": go_api.render(api),

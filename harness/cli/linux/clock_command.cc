@@ -9,11 +9,11 @@
 #include <cstdlib>
 
 #include "harness/cli/arguments.h"
-#include "harness/skip/supervisor.h"
-#include "harness/system/child.h"
-#include "harness/system/linux/process_tree.h"
-#include "harness/system/posix/spawn.h"
-#include "harness/system/shared_clock.h"
+#include "harness/frozen/skip/supervisor.h"
+#include "harness/host/system/child.h"
+#include "harness/host/system/linux/process_tree.h"
+#include "harness/host/system/posix/spawn.h"
+#include "harness/host/system/shared_clock.h"
 
 namespace wt::harness::cli {
 namespace {

@@ -13,11 +13,13 @@
 #include <set>
 
 #include "harness/cli/arguments.h"
+#include "harness/cli/launch/command_host.h"
+#include "harness/cli/launch/command_name.h"
+#include "harness/cli/launch/service_player.h"
 #include "harness/cli/linux/explore_arguments.h"
-#include "harness/journal/text_file.h"
-#include "harness/launch/command_host.h"
-#include "harness/launch/command_name.h"
-#include "harness/launch/service_player.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/test_run.h"
 #include "harness/search/console.h"
 #include "harness/search/known_findings.h"
 #include "harness/search/outage_stage.h"
@@ -25,8 +27,6 @@
 #include "harness/search/rule_text.h"
 #include "harness/search/test_input.h"
 #include "harness/search/virtual_runner.h"
-#include "harness/system/test_run.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {

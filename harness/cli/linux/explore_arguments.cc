@@ -12,11 +12,11 @@
 #include "harness/cli/arguments.h"
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/unknown_option.h"
-#include "harness/config/named_options.h"
-#include "harness/journal/text_file.h"
-#include "harness/process/addresses.h"
-#include "harness/system/resources.h"
-#include "harness/timeline/text.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/core/timeline/text.h"
+#include "harness/host/config/named_options.h"
+#include "harness/host/system/resources.h"
+#include "harness/process/supervisor/addresses.h"
 
 namespace wt::harness::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/cli/clock_command.h"
+#include "harness/process/services/run_settings.h"
 #include "harness/search/settings.h"
-#include "harness/services/run_settings.h"
 
 namespace wt::harness::cli {
 

@@ -8,8 +8,8 @@
 #include "harness/cli/explore.h"
 #include "harness/cli/program/small_objects.h"
 #include "harness/cli/test_command.h"
-#include "harness/system/test_run.h"
-#include "harness/system/this_process.h"
+#include "harness/host/system/test_run.h"
+#include "harness/host/system/this_process.h"
 
 using wt::harness::cli::Arguments;
 

@@ -1,5 +1,5 @@
 // What the clusters and the fixtures of a test command tell the shim. system/clock_link.h is their side.
-#include "harness/system/clock_link.h"
+#include "harness/host/system/clock_link.h"
 #include "shim.h"
 
 // --- cases ---

@@ -1,6 +1,6 @@
 // A test command in which no thread can run may want its standard input, or may be stuck.
 #include "descriptors.h"
-#include "harness/system/clock_link.h"
+#include "harness/host/system/clock_link.h"
 
 // --- whose thread it is ---
 

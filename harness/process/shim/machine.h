@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "harness/process/protocol.h"
+#include "harness/process/shim/protocol.h"
 
 #ifdef __aarch64__
 #include "aarch64/abi.h"

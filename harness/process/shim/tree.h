@@ -6,7 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/resource.h>
 
-#include "harness/process/protocol.h"
+#include "harness/process/shim/protocol.h"
 #include "processor.h"
 
 #define kNever_ns INT64_MAX

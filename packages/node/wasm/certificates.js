@@ -1,5 +1,5 @@
 // Makes and reads X.509 certificates, for which Node has no functions. The results are those of
-// harness/gateway/certificates.cc and subject_name.cc.
+// harness/host/gateway/certificates.cc and subject_name.cc.
 'use strict';
 const {createHash, generateKeyPairSync, randomBytes, sign} = require('node:crypto');
 const {isIPv4} = require('node:net');

@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const {dirname} = require('node:path');
 
-// harness/system/overwriting.h explains the trailer.
+// harness/host/system/overwriting.h explains the trailer.
 const TRAILER_BYTES = 64;
 const COPIED_BYTES = 1 << 20;
 

@@ -38,7 +38,7 @@
  * @property {Files} files
  * @property {DataFile} [dataFile]
  * @property {(scheme: number, digest: number, pem: string, data: Uint8Array, signature: Uint8Array) => boolean} verify
- * @property {(key: Uint8Array, isPem: boolean) => number} keyType It returns a KeyType of harness/config/key_types.h.
+ * @property {(key: Uint8Array, isPem: boolean) => number} keyType It returns a KeyType of harness/host/config/key_types.h.
  */
 
 /** @type {Record<string, number>} These are WASI's numbers. */

@@ -1,4 +1,4 @@
-// Saves the recordings of failed tests for the module, as harness/system/kept_recordings.cc does natively.
+// Saves the recordings of failed tests for the module, as harness/host/system/kept_recordings.cc does natively.
 'use strict';
 const crypto = require('node:crypto');
 const fs = require('node:fs');

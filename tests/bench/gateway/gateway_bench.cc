@@ -10,7 +10,7 @@
 
 #include <thread>
 
-#include "tests/unit/gateway/rig.h"
+#include "tests/unit/host/gateway/rig.h"
 
 namespace {
 

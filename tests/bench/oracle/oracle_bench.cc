@@ -3,7 +3,7 @@
 #include <benchmark/benchmark.h>
 
 #include "sim/kernel/hash.h"
-#include "tests/unit/oracle/histories.h"
+#include "tests/unit/check/oracle/histories.h"
 
 namespace {
 

@@ -1,7 +1,7 @@
 #include "tests/conformance/sim/sim_target.h"
 
 #include "absl/strings/str_split.h"
-#include "harness/config/session_options.h"
+#include "harness/host/config/session_options.h"
 #include "sim/cluster/option_table.h"
 #include "sim/config/warnings.h"
 #include "sim/formats/byte_reader.h"

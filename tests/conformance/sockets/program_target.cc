@@ -12,10 +12,10 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "harness/journal/json_access.h"
-#include "harness/system/environment.h"
-#include "harness/system/posix/spawn.h"
-#include "harness/system/sockets.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/host/system/environment.h"
+#include "harness/host/system/posix/spawn.h"
+#include "harness/host/system/sockets.h"
 #include "sim/kafka/server/listeners.h"
 #include "sim/network/http_server.h"
 

@@ -1,7 +1,7 @@
 // Any bytes as a recording: read, decoded and replayed. Once as they are, and once as the entries of a
 // recording whose frames and checksums are right, so that mutations get past those.
-#include "harness/journal/payloads.h"
-#include "harness/journal/replay.h"
+#include "harness/core/journal/payloads.h"
+#include "harness/core/journal/replay.h"
 #include "sim/formats/crc32c.h"
 #include "tests/echo/echo.h"
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <utility>
 
-#include "harness/process/peer_tap.h"
-#include "harness/timeline/text.h"
+#include "harness/core/timeline/text.h"
+#include "harness/process/supervisor/peer_tap.h"
 
 namespace wt::harness::process {
 

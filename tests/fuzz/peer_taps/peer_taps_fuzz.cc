@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "harness/process/calls.h"
+#include "harness/process/supervisor/calls.h"
 
 namespace {
 

@@ -9,7 +9,7 @@
 
 #include "sim/kernel/random.h"
 #include "tests/catch.h"
-#include "tests/unit/clients/history_builder.h"
+#include "tests/unit/check/history/history_builder.h"
 
 namespace wt::clients {
 namespace {

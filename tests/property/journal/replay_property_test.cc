@@ -1,8 +1,8 @@
 // Whatever the outside does, and whenever: what was recorded replays, byte for byte.
 #include <rapidcheck.h>
 
-#include "harness/journal/replay.h"
-#include "harness/system/memory_sink.h"
+#include "harness/core/journal/replay.h"
+#include "harness/host/system/memory_sink.h"
 #include "tests/catch.h"
 #include "tests/echo/echo.h"
 

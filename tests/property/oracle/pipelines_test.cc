@@ -6,7 +6,7 @@
 #include "sim/kernel/random.h"
 #include "tests/catch.h"
 #include "tests/property/seeds.h"
-#include "tests/unit/oracle/histories.h"
+#include "tests/unit/check/oracle/histories.h"
 
 namespace wt::harness::oracle::test::pipelines {
 namespace {

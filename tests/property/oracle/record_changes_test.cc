@@ -9,7 +9,7 @@
 #include "sim/registry/avro/values.h"
 #include "tests/catch.h"
 #include "tests/property/seeds.h"
-#include "tests/unit/oracle/histories.h"
+#include "tests/unit/check/oracle/histories.h"
 
 namespace wt::harness::oracle::test::record_changes {
 namespace {

@@ -13,7 +13,7 @@
 #include <future>
 #include <thread>
 
-#include "harness/process/processor.h"
+#include "harness/process/shim/processor_facts.h"
 #include "tests/search/process/process_helpers.h"
 #include "wavetank/rapidcheck.h"
 

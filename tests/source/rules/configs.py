@@ -31,7 +31,7 @@ def _reads_by_name(sources: list[Source]) -> Iterator[Finding]:
     rows = [source for source in sources if source.path.startswith("sim/config/")]
     names = {name for source in rows for name in _DEFINED_NAME.findall(source.text)}
     for source in sources:
-        if source.path.startswith("sim/config/") or not source.path.startswith(("sim/", "harness/config/")):
+        if source.path.startswith("sim/config/") or not source.path.startswith(("sim/", "harness/host/config/")):
             continue
         for number, line in enumerate(source.lines, 1):
             for name in _READ_NAME.findall(line.split("//")[0]):

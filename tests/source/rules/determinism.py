@@ -116,7 +116,7 @@ WRAPPERS = [
 
 
 def check(source):
-    if not source.path.startswith("sim/"):
+    if not source.path.startswith(("sim/", "harness/check/history/")):
         return
     for finding in _findings(source):
         if not any(finding[1] == rule and source.path.startswith(path) for rule, path in WRAPPERS):

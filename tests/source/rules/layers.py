@@ -13,15 +13,29 @@ RANKS = {
 NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"}, "pulsar": {"registry"},
               "ledgers": {"objects"}}
 
-# A folder of harness/ may include sim/, itself and the folders before it. The first list is the session core.
-HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
-HARNESS = HARNESS_CORE + ["system", "gateway", "config", "traffic", "oracle", "session", "http", "skip", "faults",
-                          "readers", "services", "process", "search", "api", "judge", "campaign", "agent",
-                          "process_api", "rdkafka", "scenario", "fuzzer", "convert", "launch", "cli", "refusals",
-                          "wasm"]
+# The groups of harness/ with their folders, where "" is a group's own files. A folder may include sim/, itself and the
+# folders before it, so neither groups nor folders form a cycle.
+GROUPS = {
+    "core": ["journal", "simulation", "timeline", "report", "control", "runner"],
+    "host": ["system", "gateway", "config", "session"],
+    "check": ["history", "traffic", "oracle", "judge", ""],
+    "process": ["faults", "readers", "services", "shim", "supervisor"],
+    "search": [""],
+    "embed": ["http", "api", "agent", "refusals"],
+    "campaign": ["", "process_api", "refusals"],
+    "replay": ["scenario", "fuzzer", "convert"],
+    "test_command": [""],
+    "frozen": ["skip", "rdkafka"],
+    "cli": ["launch", "", "linux", "program", "refusals"],
+    "wasm": [""],
+}
+HARNESS = [f"{group}/{folder}".rstrip("/") for group, folders in GROUPS.items() for folder in folders]
+HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
-ONLY = {"traffic": {"journal", "simulation"}, "oracle": {"traffic", "timeline"}}
+ONLY = {"check/history": set(), "check/traffic": {"core/journal", "core/simulation"},
+        "check/oracle": {"check/traffic", "core/timeline"}}
 # It is a library of its own, which sees only this header of the other one.
+RDKAFKA = "frozen/rdkafka"
 RDKAFKA_PORT = "harness/campaign/client_port.h"
 
 # What a single-threaded WebAssembly host does not have, and sim/ and the session core therefore do without.
@@ -53,8 +67,10 @@ stop_token syncstream version""".split())
 def _layer(path):
     """("sim", folder), ("harness", folder), ("include", "") or None for tests and the rest."""
     parts = path.split("/")
-    if parts[0] in ("sim", "harness") and len(parts) > 2:
-        return parts[0], parts[1]
+    if parts[0] == "sim" and len(parts) > 2:
+        return "sim", parts[1]
+    if parts[0] == "harness" and len(parts) > 2:
+        return "harness", "/".join(parts[1:-1][:2])
     if parts[0] == "include":
         return "include", ""
     return None
@@ -63,7 +79,7 @@ def _layer(path):
 def _check_sim(folder, name):
     target = _layer(name)
     if name.startswith(("wavetank/", "include/")):
-        return "sim/ does not know the public API; translate in harness/api"
+        return "sim/ does not know the public API; translate in harness/embed/api"
     if target is None:
         return None
     if target[0] == "harness":
@@ -82,16 +98,16 @@ def _check_sim(folder, name):
 def _check_harness(folder, name):
     target = _layer(name)
     if folder in HARNESS_CORE and name.startswith(("wavetank/", "include/")):
-        return "the session core does not know the public API; translate in harness/api"
+        return "the session core does not know the public API; translate in harness/embed/api"
     if target is None or target[0] == "include":
         return None
     unknown = [one for one in (folder, target[1] if target[0] == "harness" else folder) if one not in HARNESS]
     if unknown:
         return f"harness/{unknown[0]} has no place among the layers; give it one in tests/source/rules/layers.py"
-    if target[0] == "harness" and (folder == "rdkafka") != (target[1] == "rdkafka") and name != RDKAFKA_PORT:
-        return f"harness/rdkafka is a library of its own; it and the rest of harness/ share only {RDKAFKA_PORT}"
+    if target[0] == "harness" and (folder == RDKAFKA) != (target[1] == RDKAFKA) and name != RDKAFKA_PORT:
+        return f"harness/frozen/rdkafka is a library of its own; it and the rest of harness/ share only {RDKAFKA_PORT}"
     if target[0] == "harness" and folder in ONLY and target[1] not in ONLY[folder] | {folder}:
-        return f"harness/{folder} includes only {' and '.join(sorted(ONLY[folder]))}; let its caller pass the value in"
+        return f"harness/{folder} includes only {', '.join(['sim', *sorted(ONLY[folder])])}; let its caller pass the value in"
     if target[0] == "sim" or HARNESS.index(target[1]) <= HARNESS.index(folder):
         return None
     return f"harness/{folder} lies below harness/{target[1]}; turn the dependency round or move the shared part down"
@@ -100,7 +116,7 @@ def _check_harness(folder, name):
 def _check_portable(path, name):
     for lacking, headers in NOT_PORTABLE.items():
         if headers.fullmatch(name) and (path, lacking) != (OPENSSL_FILE, "OpenSSL"):
-            instead = "use sim/formats/crypto/crypto.h" if lacking == "OpenSSL" else "leave that to harness/core/host.h"
+            instead = "use sim/formats/crypto/crypto.h" if lacking == "OpenSSL" else "leave that to harness/core/runner/host.h"
             return f"sim/ and the session core must build without {lacking}; {instead}"
     return None
 

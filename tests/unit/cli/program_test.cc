@@ -19,9 +19,9 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/demo_client.h"
-#include "harness/journal/reader.h"
-#include "harness/journal/writer.h"
-#include "harness/system/file_sink.h"
+#include "harness/core/journal/reader.h"
+#include "harness/core/journal/writer.h"
+#include "harness/host/system/file_sink.h"
 #include "sim/kernel/status.h"
 #include "tests/catch.h"
 #include "tests/unit/cli/child.h"

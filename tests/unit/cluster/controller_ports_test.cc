@@ -1,6 +1,6 @@
 // The ports at which admin clients reach the controllers.
 
-#include "harness/core/addresses.h"
+#include "harness/core/runner/addresses.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/option_table.h"
 #include "sim/kafka/wire/messages/cluster.h"

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/config/config_file.h"
+#include "harness/host/config/config_file.h"
 #include "sim/cluster/security_tokens.h"
 #include "sim/kafka/server/listeners.h"
 #include "tests/catch.h"

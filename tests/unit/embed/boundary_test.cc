@@ -8,13 +8,13 @@
 #include <thread>
 
 #include "harness/cli/demo_client.h"
-#include "harness/session/session.h"
-#include "harness/simulation/replay_session.h"
+#include "harness/core/simulation/replay_session.h"
+#include "harness/host/session/session.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "tests/catch.h"
-#include "tests/unit/gateway/client.h"
+#include "tests/unit/host/gateway/client.h"
 
 namespace boundary_test {
 

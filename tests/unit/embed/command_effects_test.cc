@@ -1,7 +1,7 @@
 // A command returns when its effect is there, or the effect has a wait.
 
-#include "harness/control/routes.h"
-#include "harness/control/state_waits.h"
+#include "harness/core/control/routes.h"
+#include "harness/core/control/state_waits.h"
 #include "tests/catch.h"
 #include "wavetank/cluster.h"
 

@@ -5,7 +5,7 @@
 
 #include "harness/cli/demo_client.h"
 #include "tests/catch.h"
-#include "tests/unit/gateway/client.h"
+#include "tests/unit/host/gateway/client.h"
 #include "wavetank/api.h"
 
 namespace embed_cluster_test {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/simulation/replay_session.h"
+#include "harness/core/simulation/replay_session.h"
 #include "tests/catch.h"
 #include "wavetank/cluster.h"
 

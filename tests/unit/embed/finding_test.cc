@@ -1,6 +1,6 @@
 // What a finding does to an embedded cluster.
 
-#include "harness/api/cluster_impl.h"
+#include "harness/embed/api/cluster_impl.h"
 #include "sim/cluster/json_fields.h"
 #include "tests/catch.h"
 

@@ -1,7 +1,7 @@
 // A clock that stands still is no live-lock, however much clients ask for meanwhile.
 
-#include "harness/journal/boundary.h"
-#include "harness/simulation/simulated_cluster.h"
+#include "harness/core/journal/boundary.h"
+#include "harness/core/simulation/simulated_cluster.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/produce.h"

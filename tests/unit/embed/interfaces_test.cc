@@ -6,9 +6,9 @@
 
 #include <set>
 
-#include "harness/control/session_commands.h"
-#include "harness/journal/text_file.h"
-#include "harness/scenario/scenario.h"
+#include "harness/core/control/session_commands.h"
+#include "harness/core/journal/text_file.h"
+#include "harness/replay/scenario/scenario.h"
 #include "tests/catch.h"
 #include "wavetank/api.h"
 #include "wavetank/campaign.h"

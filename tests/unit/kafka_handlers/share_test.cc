@@ -2,7 +2,7 @@
 #include <bit>
 #include <map>
 
-#include "sim/clients/share_check.h"
+#include "harness/check/history/share_check.h"
 #include "sim/kafka/share/window.h"
 #include "sim/kafka/wire/messages/client_quotas.h"
 #include "sim/kafka/wire/messages/coordinator.h"

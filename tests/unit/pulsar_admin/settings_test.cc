@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/config/pulsar_settings.h"
+#include "harness/host/config/pulsar_settings.h"
 #include "sim/cluster/commands.h"
 #include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"

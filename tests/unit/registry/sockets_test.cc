@@ -4,9 +4,9 @@
 #include <memory>
 #include <string>
 
-#include "harness/session/session.h"
+#include "harness/host/session/session.h"
 #include "tests/catch.h"
-#include "tests/unit/gateway/client.h"
+#include "tests/unit/host/gateway/client.h"
 #include "tests/unit/registry/rest_driver.h"
 #include "wavetank/cluster.h"
 

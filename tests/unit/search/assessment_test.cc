@@ -2,7 +2,7 @@
 #include "harness/search/assessment.h"
 
 #include "tests/catch.h"
-#include "tests/unit/oracle/histories.h"
+#include "tests/unit/check/oracle/histories.h"
 
 namespace wt::harness::search::assessment_test {
 namespace {

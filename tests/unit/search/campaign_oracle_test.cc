@@ -3,8 +3,8 @@
 #include <cstdlib>
 #include <regex>
 
+#include "harness/core/timeline/text.h"
 #include "harness/search/run_folder.h"
-#include "harness/timeline/text.h"
 #include "tests/catch.h"
 #include "wavetank/campaign.h"
 #include "wavetank/process.h"

@@ -4,8 +4,8 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_replace.h>
 
-#include "harness/launch/service_player.h"
-#include "harness/oracle/expected_output.h"
+#include "harness/check/oracle/expected_output.h"
+#include "harness/cli/launch/service_player.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/virtual_runner.h"
 #include "tests/catch.h"

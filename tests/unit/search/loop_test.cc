@@ -1,7 +1,7 @@
 // The loop with a runner that only looks up verdicts: grouping, shrinking, confirming, ending and merging.
 #include "harness/search/loop.h"
 
-#include "harness/system/worker_pool.h"
+#include "harness/host/system/worker_pool.h"
 #include "sim/kernel/hash.h"
 #include "tests/catch.h"
 

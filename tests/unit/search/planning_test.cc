@@ -2,7 +2,7 @@
 #include "harness/search/rule_text.h"
 #include "harness/search/sites.h"
 #include "tests/catch.h"
-#include "tests/unit/oracle/histories.h"
+#include "tests/unit/check/oracle/histories.h"
 
 namespace wt::harness::search::planning_test {
 namespace {

@@ -1,5 +1,5 @@
 // The limits of a container, from which a search takes its number of jobs.
-#include "harness/system/resources.h"
+#include "harness/host/system/resources.h"
 
 #include <filesystem>
 #include <map>

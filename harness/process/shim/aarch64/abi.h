@@ -5,7 +5,7 @@
 #include <sys/syscall.h>
 #include <ucontext.h>
 
-#include "harness/process/protocol.h"
+#include "harness/process/shim/protocol.h"
 
 #define WT_VDSO_PREFIX "__kernel_"
 #define INSTRUCTION_POINTER(context) ((context)->uc_mcontext.pc)

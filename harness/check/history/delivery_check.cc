@@ -1,0 +1,372 @@
+#include "harness/check/history/delivery_check.h"
+
+#include <algorithm>
+
+namespace wt::clients {
+namespace {
+
+using Delivery = History::Delivery;
+using Order = History::Subscription::Order;
+
+bool reads_compacted(const History::Client& client) {
+  return client.subscription && client.subscription->compacted;
+}
+
+using Log = std::map<std::int64_t, std::string_view>;  // values by offset
+
+// What the history says of one partition besides its writes.
+struct Events {
+  std::vector<const Delivery*> deliveries;
+  std::vector<const History::Compaction*> compactions;
+};
+
+// One partition.
+class DeliveryJudge {
+ public:
+  DeliveryJudge(const History& history, const Audit& audit, const WriteIndex& writes,
+                const Removals& removals, const History::Place& place, const Events& events, const Log& log,
+                std::map<std::string, std::string>& found)
+      : history_(history),
+        audit_(audit),
+        writes_(writes),
+        removals_(removals),
+        place_(place),
+        events_(events),
+        found_(found),
+        where_(place.first + "-" + std::to_string(place.second)) {
+    for (const auto& [offset, value] : log) offsets_.emplace(value, offset);
+    if (std::ranges::any_of(history.clients, reads_compacted)) find_survivors(log);
+  }
+
+  void run() {
+    check_ids();
+    // Nobody knows what others have acknowledged, or where they have set a subscription.
+    if (audit_.strangers) return;
+    std::map<std::string, History::Subscription> subscriptions;  // what all of their consumers agree on
+    for (const History::Client& client : history_.clients) {
+      if (!client.subscription || client.subscription->topic != place_.first) continue;
+      const History::Subscription& own = *client.subscription;
+      History::Subscription& agreed = subscriptions.try_emplace(own.name, own).first->second;
+      agreed.order = std::min(agreed.order, own.order);
+      agreed.from_start = agreed.from_start && own.from_start;
+      agreed.compacted = agreed.compacted || own.compacted;
+    }
+    for (const auto& [name, subscription] : subscriptions) {
+      // The model of positions judges a subscription that has moved.
+      const auto moves_it = [this, &wanted = name](const History::Seek& seek) {
+        return seek.place == place_ && history_.clients[seek.client].subscription->name == wanted;
+      };
+      if (std::ranges::any_of(history_.seeks, moves_it)) continue;
+      std::vector<const Delivery*> got;
+      for (const Delivery* const one : events_.deliveries) {
+        if (history_.clients[one->client].subscription->name == name) got.push_back(one);
+      }
+      check_acknowledgements(got);
+      check_aborted_acknowledgements(subscription, got);
+      check_compacted_reads(got);
+      if (subscription.order != Order::none) check_order(subscription, got);
+      if (subscription.from_start) check_completeness(subscription, got);
+      if (subscription.from_start) check_last_values(subscription, got);
+    }
+  }
+
+ private:
+  bool may_be_removed(std::string_view value) const { return removals_.may_lose_a_copy(place_, value); }
+  std::string has_got(const Delivery& one) const {
+    return "'" + history_.clients[one.client].name + "' has got '" + one.value + "' of " + where_;
+  }
+
+  const History::Write* write_of(std::string_view value) const { return writes_.only_write(place_, value); }
+  Fate fate_of(std::uint32_t transaction) const {
+    return transaction == 0 ? Fate::done : history_.transactions[transaction - 1].fate;
+  }
+
+  // No compaction may remove a message before a later one with its key has been sent. Whether it sees the
+  // keys of Kafka's records depends on the entry format, so those may replace a message and need not survive.
+  void find_survivors(const Log& log) {
+    // Kafka's cleaner may have removed the record that replaced a message first.
+    const bool has_all_records = !audit_.compacted.contains(place_.first);
+    std::map<std::string_view, History::Moment> replaced;  // by key
+    for (auto record = log.rbegin(); record != log.rend(); ++record) {
+      const History::Write* const write = write_of(record->second);
+      if (write == nullptr) return;  // Its key may be that of any earlier message.
+      if (!write->key) continue;
+      History::Moment& after = replaced.try_emplace(*write->key, kEndOfRun).first->second;
+      if (history_.clients[write->client].publishes && !write->value.empty())
+        survives_until_.emplace(write->value, after);
+      after = has_all_records ? std::min(after, write->begun) : 0;
+    }
+  }
+  // Whether a compacted read may have passed over every copy of the message at that moment.
+  bool may_miss(const History::Subscription& subscription, std::string_view value, History::Moment at) const {
+    if (!subscription.compacted) return false;
+    const auto until = survives_until_.find(value);
+    if (until == survives_until_.end()) return true;
+    return until->second < (offsets_.count(value) == 1 ? at : kEndOfRun);
+  }
+  // Whether it may have passed over some copy.
+  bool may_miss_a_copy(const History::Subscription& subscription, std::string_view value,
+                       History::Moment at) const {
+    return may_miss(subscription, value, at) || (subscription.compacted && offsets_.count(value) != 1);
+  }
+
+  // An id means one message, and ids are in the order of Kafka's offsets.
+  void check_ids() {
+    std::map<History::MessageId, std::string> values;
+    const auto take = [&](const History::MessageId& id, const std::string& value) {
+      const std::string& known = values.try_emplace(id, value).first->second;
+      if (known == value) return;
+      found_.emplace("inconsistent", "Message " + std::to_string(id.second) + " of entry " +
+                                         std::to_string(id.first) + " of " + where_ + " is both '" + known +
+                                         "' and '" + value + "'.");
+    };
+    std::set<History::MessageId> twins;  // Kafka's readers may have found the value of another write.
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      if (write->id.first >= 0) take(write->id, write->value);
+      if (writes_.fate_of(*write) != Fate::done && write_of(write->value) == nullptr) twins.insert(write->id);
+    }
+    for (const Delivery* const one : events_.deliveries) take(one->id, one->value);
+    if (audit_.deduplicated.contains(place_.first) && !audit_.strangers) check_duplicates(values);
+    auto before = offsets_.end();
+    for (const auto& [id, value] : values) {
+      // What is there once may be the rest of several copies.
+      if (offsets_.count(value) != 1 || may_be_removed(value) || twins.contains(id)) continue;
+      const auto here = offsets_.find(value);
+      if (before != offsets_.end() && here->second <= before->second) {
+        found_.emplace("inconsistent", "In " + where_ + " '" + value + "' comes after '" +
+                                           std::string(before->first) +
+                                           "' for Pulsar's clients, and not for Kafka's.");
+      }
+      before = here;
+    }
+  }
+
+  void check_duplicates(const std::map<History::MessageId, std::string>& values) {
+    std::map<std::string_view, int> unmet;  // how often each was sent, and has not been seen yet
+    for (const History::Write* const write : writes_.writes_in(place_)) ++unmet[write->value];
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      if (!history_.clients[write->client].publishes) unmet.erase(write->value);
+    }
+    for (const auto& [id, value] : values) {
+      const auto left = unmet.find(value);
+      if (left != unmet.end() && --left->second < 0)
+        found_.emplace("duplicate", "'" + value + "' is in " + where_ + " once more, in entry " +
+                                        std::to_string(id.first) + ".");
+    }
+  }
+
+  // What was on its way may still arrive, and a former owner may still deliver: neither counts.
+  void check_acknowledgements(const std::vector<const Delivery*>& got) {
+    std::map<History::MessageId, History::Moment> confirmed;  // for the first time
+    for (const Delivery* const one : got) {
+      const auto first = confirmed.find(one->id);
+      if (first != confirmed.end() && one->by_owner && first->second < one->asked)
+        found_.emplace("undone", has_got(*one) + " again, after its acknowledgement had been confirmed.");
+      if (one->confirmed != 0 && (first == confirmed.end() || one->confirmed < first->second))
+        confirmed[one->id] = one->confirmed;
+    }
+  }
+
+  // An acknowledgement outside a transaction may cover the rest of its batch, so whole entries are judged.
+  void check_aborted_acknowledgements(const History::Subscription& subscription,
+                                      const std::vector<const Delivery*>& got) {
+    const std::string& name = subscription.name;
+    if (!audit_.acknowledged.contains({name, place_})) return;
+    const auto is_aborted = [this](std::uint32_t transaction) {
+      return fate_of(transaction) == Fate::refused;
+    };
+    std::set<std::int64_t> acknowledged;
+    std::int64_t covered = -1;  // by cumulative acknowledgements
+    for (const Delivery* const one : got) {
+      if (std::ranges::all_of(one->acknowledged_in, is_aborted)) continue;
+      acknowledged.insert(one->id.first);
+      if (one->cumulative) covered = std::max(covered, one->id.first);
+    }
+    for (const Delivery* const one : got) {
+      if (one->acknowledged_in.empty() || one->id.first <= covered || acknowledged.contains(one->id.first))
+        continue;
+      if (may_be_removed(one->value) || may_miss_a_copy(subscription, one->value, kEndOfRun)) continue;
+      found_.emplace("aborted-ack", has_got(*one) +
+                                        ". Only aborted transactions have acknowledged it, and '" + name +
+                                        "' has no backlog.");
+    }
+  }
+
+  // A consumer that subscribes after a compaction gets no message that a later one below the horizon
+  // replaces. A message that was deleted before the compaction replaces nothing.
+  void check_compacted_reads(const std::vector<const Delivery*>& got) {
+    for (const History::Compaction* const finished : events_.compactions) {
+      const History::Compaction& compaction = *finished;
+      std::map<std::string_view, History::MessageId> last;  // by key
+      for (const History::Write* const write : writes_.writes_in(place_)) {
+        if (!write->key || fate_of(write->transaction) != Fate::done) continue;
+        if (write_of(write->value) == nullptr || may_be_removed(write->value)) continue;
+        if (write->id.first < 0 || write->id.first >= compaction.horizon) continue;
+        History::MessageId& known = last[*write->key];
+        known = std::max(known, write->id);
+      }
+      for (const Delivery* const one : got) {
+        const bool is_of_copy = reads_compacted(history_.clients[one->client]) && one->by_owner &&
+                                compaction.ended < one->asked && one->id.first < compaction.horizon;
+        const History::Write* const write = is_of_copy ? write_of(one->value) : nullptr;
+        // Pulsar sees the key of a Kafka record in Base64, so no key that a client sent as text replaces it.
+        if (write == nullptr || !history_.clients[write->client].publishes) continue;
+        if (write->key && last[*write->key] <= one->id) continue;
+        found_.emplace("uncompacted", has_got(*one) + " in a compacted read, although " +
+                                          (write->key ? "a later message has its key." : "it has no key."));
+      }
+    }
+  }
+
+  // Messages may come again at any time, but for the first time they come in their order, whoever gets them.
+  void check_order(const History::Subscription& subscription, const std::vector<const Delivery*>& got) {
+    std::set<History::MessageId> seen;
+    std::map<std::string, const Delivery*> furthest;  // by key
+    const bool by_key = subscription.order == Order::by_key;
+    for (const Delivery* const one : got) {
+      if (!seen.insert(one->id).second || (by_key && !one->key)) continue;
+      const Delivery*& before = furthest[by_key ? *one->key : std::string()];
+      if (before == nullptr || before->id < one->id) {
+        before = one;
+        continue;
+      }
+      // What waits in the queue of one consumer may be gone for the next, and a former owner may still have
+      // an older compacted copy, in which the message has survived.
+      if (!may_be_removed(one->value) && !may_miss_a_copy(subscription, one->value, before->seen)) {
+        found_.emplace("overtaken", has_got(*before) + " before any consumer of '" + subscription.name +
+                                        "' had got '" + one->value + "', which lies before it.");
+      }
+    }
+  }
+
+  // What a subscription must have delivered.
+  std::vector<std::string_view> owed_by(const std::string& name) const {
+    std::vector<std::string_view> owed;
+    if (const auto end = audit_.acknowledged.find({name, place_}); end != audit_.acknowledged.end()) {
+      for (const auto& [value, offset] : offsets_) {
+        if (offset < end->second) owed.push_back(value);
+      }
+    }
+    const auto emptied = audit_.emptied.find({name, place_.first});
+    if (emptied == audit_.emptied.end()) return owed;
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      const bool is_there = write->fate == Fate::done && write->transaction == 0;
+      if (is_there && write->ended < emptied->second && !removals_.may_be_missing(*write))
+        owed.push_back(write->value);
+    }
+    return owed;
+  }
+
+  void check_completeness(const History::Subscription& subscription,
+                          const std::vector<const Delivery*>& got) {
+    const std::string& name = subscription.name;
+    std::set<std::string_view> seen;
+    std::map<History::MessageId, History::Moment> reached;  // when it first got further than ever before
+    for (const Delivery* const one : got) {
+      seen.insert(one->value);
+      if (reached.empty() || reached.rbegin()->first < one->id) reached.emplace(one->id, one->seen);
+    }
+    for (const std::string_view value : owed_by(name)) {
+      if (seen.contains(value)) continue;
+      const History::Write* const write = write_of(value);
+      const auto passed =
+          write == nullptr || write->id.first < 0 ? reached.end() : reached.upper_bound(write->id);
+      if (may_miss(subscription, value, passed == reached.end() ? kEndOfRun : passed->second)) continue;
+      found_.emplace("undelivered", "The subscription '" + name +
+                                        "' has no backlog, and none of its consumers has got '" +
+                                        std::string(value) + "' of " + where_ + ".");
+    }
+  }
+
+  // Returns the write that decides each key for Kafka's consumers, including tombstones that have expired. A
+  // key is left out if that write is unknown, was deleted, or came too late for a subscription.
+  std::map<std::string_view, const History::Write*> last_writes(std::int64_t end) const {
+    const auto start = audit_.log_starts.find(place_);
+    std::map<std::string_view, const History::Write*> last;
+    for (const auto& [offset, record] : removals_.records_in(place_)) {
+      const History::Write* const write = record.write;
+      if (write == nullptr) last.clear();  // It may have any key.
+      if (write == nullptr || !write->key) continue;
+      if (!record.audited_as_committed && writes_.fate_of(*write) != Fate::done) continue;
+      last[*write->key] = write;
+      if (offset >= end || (start != audit_.log_starts.end() && offset < start->second))
+        last.erase(*write->key);
+    }
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      const bool may_have_expired_unseen = write->tombstone && write->offset < 0;
+      if (write->key && may_have_expired_unseen) last.erase(*write->key);
+    }
+    return last;
+  }
+  // Pulsar's compaction removes a tombstone at once, and does not apply it to the other protocol's messages.
+  bool may_miss_deletion(const Delivery& one, const History::Write& deletion) const {
+    const History::Write* const write = write_of(one.value);
+    if (write == nullptr ||
+        history_.clients[write->client].publishes != history_.clients[deletion.client].publishes)
+      return true;
+    const auto until = audit_.copies_change_until.find(place_.first);
+    return until != audit_.copies_change_until.end() && (!one.by_owner || one.asked < until->second);
+  }
+
+  // A table that a subscription fills from a compacted topic must end like that of a Kafka consumer.
+  void check_last_values(const History::Subscription& subscription, const std::vector<const Delivery*>& got) {
+    const auto end = audit_.acknowledged.find({subscription.name, place_});
+    if (end == audit_.acknowledged.end() || !audit_.compacted.contains(place_.first)) return;
+    std::map<std::string_view, const Delivery*> table;
+    for (const Delivery* const one : got) {
+      if (!one->own_key) continue;
+      const Delivery*& last = table[*one->own_key];
+      if (last == nullptr || last->id <= one->id) last = one;
+    }
+    for (const auto& [key, write] : last_writes(end->second)) {
+      const Delivery* const last = table[key];
+      if (last == nullptr ? write->value.empty() : last->value == write->value) continue;
+      if (subscription.compacted && write->value.empty() && may_miss_deletion(*last, *write)) continue;
+      found_.emplace("stale", "The subscription '" + subscription.name + "' ends with " +
+                                  (last == nullptr ? "no value" : "'" + last->value + "'") +
+                                  " for the key '" + std::string(key) + "' of " + where_ +
+                                  ", and Kafka's consumers with " +
+                                  (write->tombstone ? "none." : "'" + write->value + "'."));
+    }
+  }
+
+  const History& history_;
+  const Audit& audit_;
+  const WriteIndex& writes_;
+  const Removals& removals_;
+  const History::Place& place_;
+  const Events& events_;
+  std::map<std::string, std::string>& found_;  // the first sentence of each kind
+  const std::string where_;
+  std::multimap<std::string_view, std::int64_t> offsets_;  // by value
+  // By value. It is filled only if a consumer reads compacted.
+  std::map<std::string_view, History::Moment> survives_until_;
+};
+
+}  // namespace
+
+std::vector<Anomaly> check_deliveries(const History& history, const Audit& audit, const WriteIndex& writes,
+                                      const Removals& removals,
+                                      const std::map<History::Place, Log>& committed) {
+  std::map<History::Place, Events> places;
+  for (const Delivery& one : history.deliveries) places[one.place].deliveries.push_back(&one);
+  for (const History::Compaction& one : history.compactions) places[one.place].compactions.push_back(&one);
+  for (const auto& [which, end] : audit.acknowledged) places.try_emplace(which.second);
+  for (const History::Write& write : history.writes) {
+    if (write.id.first >= 0 || !audit.emptied.empty()) places.try_emplace(write.place);
+  }
+  const Log empty;
+  std::map<std::string, std::string> found;
+  for (const auto& [place, events] : places) {
+    const auto log = committed.find(place);
+    DeliveryJudge(history, audit, writes, removals, place, events,
+                  log == committed.end() ? empty : log->second, found)
+        .run();
+  }
+  std::vector<Anomaly> out;
+  out.reserve(found.size());
+  for (const auto& [kind, what] : found) out.push_back({kind, what});
+  return out;
+}
+
+}  // namespace wt::clients

@@ -1,0 +1,14 @@
+// The part of history_check.h that is about Pulsar's message ids and subscriptions.
+#pragma once
+
+#include "harness/check/history/history_removals.h"
+
+namespace wt::clients {
+
+// `committed`: values by offset, as the audit's reader of committed records has found them. At most one
+// anomaly of each kind.
+std::vector<Anomaly> check_deliveries(
+    const History& history, const Audit& audit, const WriteIndex& writes, const Removals& removals,
+    const std::map<History::Place, std::map<std::int64_t, std::string_view>>& committed);
+
+}  // namespace wt::clients

@@ -1,0 +1,491 @@
+#include "harness/check/history/history_check.h"
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "harness/check/history/delivery_check.h"
+#include "harness/check/history/history_kept.h"
+#include "harness/check/history/history_losses.h"
+#include "harness/check/history/history_removals.h"
+
+namespace wt::clients {
+namespace {
+
+using Place = History::Place;
+using Moment = History::Moment;
+using Log = std::map<std::int64_t, std::string_view>;  // values by offset
+using GroupPlace = std::pair<std::string_view, Place>;
+
+std::string text_of(const Place& place) {
+  return place.first + "-" + std::to_string(place.second);
+}
+
+std::string in_quotes(std::string_view value) {
+  return "'" + std::string(value) + "'";
+}
+
+// Keeps the earliest moment for each offset, and finds the earliest one among all higher offsets.
+class FirstMoments {
+ public:
+  void add(std::int64_t offset, Moment at) {
+    if (first_above(offset - 1) <= at) return;
+    auto entry = moments_.insert_or_assign(offset, at).first;
+    while (entry != moments_.begin() && std::prev(entry)->second >= at) moments_.erase(std::prev(entry));
+  }
+  Moment first_above(std::int64_t offset) const {
+    const auto entry = moments_.upper_bound(offset);
+    return entry == moments_.end() ? kEndOfRun : entry->second;
+  }
+
+ private:
+  std::map<std::int64_t, Moment> moments_;  // They rise with the offsets.
+};
+
+// What a reader of the whole log has found.
+struct Audited {
+  std::map<Place, Log> logs;
+  std::set<std::pair<Place, std::string_view>> values;
+  // This adds the records that were compacted away in the end, which earlier readers still had to get.
+  std::map<Place, Log> due;
+};
+
+class Judge {
+ public:
+  Judge(const History& history, const Audit& audit)
+      : history_(history), audit_(audit), writes_(history, audit), removals_(history, audit, writes_) {}
+
+  std::vector<Anomaly> run() {
+    collect();
+    check_places();
+    check_writes();
+    check_transactions();
+    check_order([](const History::Write& write) { return write.offset; });
+    check_order([](const History::Write& write) { return write.id.first; });
+    check_pipelines();
+    check_readers();
+    check_groups();
+    check_commits();
+    for (const Audit::Reset& reset : audit_.resets) check_reset(reset);
+    for (Anomaly& one : check_deliveries(history_, audit_, writes_, removals_, committed_.logs))
+      complain(one.kind.c_str(), std::move(one.what));
+    return std::move(found_);
+  }
+
+ private:
+  void complain(const char* kind, std::string what) {
+    const bool known = std::any_of(found_.begin(), found_.end(),
+                                   [kind](const Anomaly& anomaly) { return anomaly.kind == kind; });
+    if (!known) found_.push_back({kind, std::move(what)});
+  }
+  std::string name(std::uint32_t client) const { return "'" + history_.clients[client].name + "'"; }
+
+  bool has_reader_of_all() const { return writes_.reader_of_all() >= 0; }
+  bool has_reader_of_committed() const { return writes_.reader_of_committed() >= 0; }
+
+  void collect() {
+    if (has_reader_of_all()) all_ = audited_by(writes_.reader_of_all());
+    if (has_reader_of_committed()) committed_ = audited_by(writes_.reader_of_committed());
+  }
+  Audited audited_by(std::int64_t reader) const {
+    Audited audited;
+    std::set<Place> compacted;
+    for (const History::Read& read : history_.reads) {
+      if (audit_.compacted.contains(read.place.first)) compacted.insert(read.place);
+      if (read.client != reader) continue;
+      audited.logs[read.place][read.offset] = read.value;
+      audited.values.emplace(read.place, read.value);
+    }
+    for (const History::Write& write : history_.writes) {
+      if (audit_.compacted.contains(write.place.first)) compacted.insert(write.place);
+    }
+    audited.due = audited.logs;
+    for (const Place& place : compacted) {
+      for (const auto& [offset, record] : removals_.records_in(place)) {
+        // A record that is missing without an excuse is lost, which is no reader's fault.
+        if (record.write != nullptr && is_committed(*record.write) &&
+            removals_.may_be_gone(place, offset, kEndOfRun))
+          audited.due[place].emplace(offset, record.value);
+      }
+    }
+    return audited;
+  }
+  // The record of the write is known to have been appended.
+  bool is_committed(const History::Write& write) const {
+    return write.fate != Fate::refused &&
+           (write.transaction == 0 || history_.transactions[write.transaction - 1].fate == Fate::done);
+  }
+
+  // All who say what lies at an offset say the same, and a record lies at one offset.
+  void check_places() {
+    std::map<Place, Log> logs;
+    const auto take = [&](const Place& place, std::int64_t offset, const std::string& value) {
+      const auto [at, is_new] = logs[place].emplace(offset, value);
+      if (!is_new && at->second != value) {
+        complain("inconsistent", "At offset " + std::to_string(offset) + " of " + text_of(place) +
+                                     " there are " + in_quotes(at->second) + " and " + in_quotes(value) +
+                                     ".");
+      }
+    };
+    for (const History::Write& write : history_.writes) {
+      if (write.fate == Fate::done && write.offset >= 0) take(write.place, write.offset, write.value);
+    }
+    for (const History::Read& read : history_.reads) take(read.place, read.offset, read.value);
+    for (const auto& [place, log] : logs) {
+      std::map<std::string_view, std::vector<std::int64_t>> seen;
+      for (const auto& [offset, value] : log) {
+        const WriteIndex::Sends* const sends = writes_.sends_of(place, value);
+        if (sends == nullptr || !sends->all_kept_once) continue;
+        std::vector<std::int64_t>& offsets = seen[value];
+        offsets.push_back(offset);
+        if (offsets.size() != sends->count + 1) continue;
+        // Among equal values, nothing tells which one is the copy.
+        const std::string where =
+            sends->count == 1 ? absl::StrCat(" at offset ", offsets.front(), " and again at ", offset, ".")
+                              : absl::StrCat(" ", offsets.size(), " times from offset ", offsets.front(),
+                                             " to ", offset, ", but was sent only ", sends->count, " times.");
+        complain("duplicate",
+                 in_quotes(value) + " of " + name(sends->first->client) + " is in " + text_of(place) + where);
+      }
+    }
+  }
+
+  static bool is_there(const Audited& audited, const History::Write& write) {
+    if (write.offset < 0) return audited.values.contains({write.place, write.value});
+    const auto log = audited.logs.find(write.place);
+    return log != audited.logs.end() && log->second.contains(write.offset);
+  }
+
+  void check_writes() {
+    for (const History::Write& write : history_.writes) {
+      // Who reads everything sees what was committed, too.
+      const Audited& audited = has_reader_of_committed() ? committed_ : all_;
+      if (!has_reader_of_committed() && !has_reader_of_all()) break;
+      if (writes_.fate_of(write) != Fate::done || is_there(audited, write) || removals_.may_be_missing(write))
+        continue;
+      complain("lost", (write.tombstone ? "A tombstone" : in_quotes(write.value)) + " of " +
+                           name(write.client) + (write.only_read ? " was read" : " was acknowledged") +
+                           (write.transaction == 0 ? "" : " and committed") + " and is not in " +
+                           text_of(write.place) + ".");
+    }
+    for (const History::Read& read : history_.reads)
+      check_seen(read, writes_.write_at(read.place, read.offset, read.value), "offset", read.offset);
+    for (const History::Delivery& one : history_.deliveries)
+      check_seen(one, writes_.only_write(one.place, one.value), "entry", one.id.first);
+  }
+  template <class Seen>
+  void check_seen(const Seen& read, const History::Write* write, const char* unit, std::int64_t position) {
+    if (write == nullptr && !audit_.strangers && writes_.sends_of(read.place, read.value) == nullptr) {
+      complain("unsent", name(read.client) + " has read '" + read.value + "' at " + unit + " " +
+                             std::to_string(position) + " of " + text_of(read.place) +
+                             ", which nobody has sent there.");
+    }
+    if (write == nullptr) return;
+    const auto has_read = [&] {
+      return name(read.client) + " has read '" + read.value + "' in " + text_of(read.place);
+    };
+    if (write->fate == Fate::refused) complain("refused-read", has_read() + ", which was refused.");
+    if (write->transaction == 0 || !history_.clients[read.client].read_committed) return;
+    const History::Transaction& transaction = history_.transactions[write->transaction - 1];
+    if (transaction.fate == Fate::refused) {
+      complain("aborted-read", has_read() + ", which belongs to an aborted transaction.");
+    } else if (read.seen < transaction.ending) {
+      complain("early-read", has_read() + " before anybody committed it.");
+    }
+  }
+
+  // Without an offset a write is recognised by its value, which a write outside its transaction may have too.
+  bool may_be_a_twin(const History::Write& write) const {
+    if (write.offset >= 0 || writes_.only_write(write.place, write.value) != nullptr) return false;
+    return std::ranges::any_of(writes_.writes_in(write.place), [&](const History::Write* other) {
+      return other->value == write.value && other->transaction != write.transaction &&
+             writes_.fate_of(*other) != Fate::refused;
+    });
+  }
+
+  void check_transactions() {
+    struct Parts {
+      const History::Write* there = nullptr;
+      const History::Write* missing = nullptr;
+    };
+    std::map<std::uint32_t, Parts> parts;
+    for (const History::Write& write : history_.writes) {
+      if (!has_reader_of_committed() || write.transaction == 0 || write.fate != Fate::done) continue;
+      if (is_there(committed_, write)) {
+        if (!may_be_a_twin(write)) parts[write.transaction].there = &write;
+      } else if (!removals_.may_be_missing(write)) {
+        parts[write.transaction].missing = &write;
+      }
+    }
+    for (const auto& [transaction, part] : parts) {
+      if (part.there == nullptr || part.missing == nullptr) continue;
+      complain("torn", "Of one transaction of " + name(part.there->client) + " '" + part.there->value +
+                           "' is in " + text_of(part.there->place) + " and '" + part.missing->value +
+                           "' is not in " + text_of(part.missing->place) + ".");
+    }
+  }
+
+  // Who was acknowledged before another record was sent lies before it.
+  void check_order(std::int64_t (*position_of)(const History::Write&)) {
+    std::map<Place, std::map<std::int64_t, const History::Write*>> acknowledged;
+    for (const History::Write& write : history_.writes) {
+      if (write.fate == Fate::done && position_of(write) >= 0)
+        acknowledged[write.place][position_of(write)] = &write;
+    }
+    for (const auto& [place, writes] : acknowledged) {
+      const History::Write* latest = nullptr;  // to begin, of those before
+      for (const auto& [offset, write] : writes) {
+        if (latest != nullptr && write->ended < latest->begun) {
+          complain("order", "In " + text_of(place) + " '" + latest->value + "' lies before '" + write->value +
+                                "', which was " + (write->only_read ? "read" : "acknowledged") +
+                                " before the other was sent.");
+        }
+        if (latest == nullptr || write->begun > latest->begun) latest = write;
+      }
+    }
+  }
+
+  // An idempotent producer keeps its order without waiting for answers.
+  void check_pipelines() {
+    std::map<std::pair<std::uint32_t, Place>, const History::Write*> last;
+    for (const History::Write& write : history_.writes) {
+      const bool is_told =
+          write.fate == Fate::done && !write.only_read && write.offset >= 0 && write.begun != 0;
+      if (!is_told || !history_.clients[write.client].once) continue;
+      const History::Write* const before = std::exchange(last[{write.client, write.place}], &write);
+      if (before == nullptr || before->offset <= write.offset) continue;
+      complain("order", "In " + text_of(write.place) + " '" + write.value + "' lies before '" +
+                            before->value + "', which " + name(write.client) + " has sent first.");
+    }
+  }
+
+  // What lies between two records that a reader got one after the other must have been removed by then.
+  void check_readers() {
+    std::map<std::tuple<std::uint32_t, std::uint64_t, Place>, std::int64_t> positions;
+    for (const History::Read& read : history_.reads) {
+      const auto [at, is_first] = positions.try_emplace({read.client, read.session, read.place}, read.offset);
+      // After a seek or a rebalance, it must begin where it has asked to.
+      const std::int64_t before = is_first ? read.fetch_offset - 1 : at->second;
+      if (is_first && read.fetch_offset < 0) continue;
+      at->second = read.offset;
+      if (read.offset <= before) {
+        complain("backwards", name(read.client) + " has read offset " + std::to_string(read.offset) + " of " +
+                                  text_of(read.place) + " after " + std::to_string(before) + ".");
+        continue;
+      }
+      const bool of_committed = !has_reader_of_all() || history_.clients[read.client].read_committed;
+      const std::map<Place, Log>& logs = of_committed ? committed_.due : all_.due;
+      const auto log = logs.find(read.place);
+      if (log == logs.end()) continue;
+      const auto end = log->second.lower_bound(read.offset);
+      const auto next = std::find_if(log->second.upper_bound(before), end, [&](const auto& record) {
+        return !removals_.may_be_gone(read.place, record.first, read.seen);
+      });
+      if (next == end) continue;
+      complain("skipped",
+               name(read.client) +
+                   (is_first ? " has asked for offset " + std::to_string(before + 1) + " and has read "
+                             : " has read offsets " + std::to_string(before) + " and ") +
+                   std::to_string(read.offset) + " of " + text_of(read.place) + " and never " +
+                   in_quotes(next->second) + " at " + std::to_string(next->first) + ".");
+    }
+  }
+
+  // What a group has done in one partition.
+  struct GroupReads {
+    std::set<std::int64_t> seen;
+    FirstMoments reached;  // by the offset that it has read or committed
+    FirstMoments leapt;    // by the offset to which it was told to go
+  };
+  std::map<GroupPlace, GroupReads> reads_of_groups() const {
+    std::map<GroupPlace, GroupReads> groups;
+    for (const History::Read& read : history_.reads) {
+      const std::string& name = history_.clients[read.client].group;
+      if (name.empty()) continue;
+      GroupReads& group = groups[{name, read.place}];
+      group.seen.insert(read.offset);
+      group.reached.add(read.offset, read.seen);
+    }
+    for (const History::Commit& commit : history_.commits) {
+      if (commit.fate == Fate::done)
+        groups[{history_.clients[commit.client].group, commit.place}].reached.add(commit.offset,
+                                                                                  commit.begun);
+    }
+    for (const Audit::Progress& one : audit_.progress)
+      groups[{one.group, one.place}].reached.add(one.offset, one.at);
+    for (const History::Leap& leap : history_.leaps)
+      groups[{leap.group, leap.place}].leapt.add(leap.offset, leap.after);
+    return groups;
+  }
+
+  void check_groups() {
+    if (audit_.strangers || audit_.drained.empty()) return;
+    std::map<GroupPlace, GroupReads> groups = reads_of_groups();
+    for (const auto& [id, ends] : audit_.drained) {
+      for (const auto& [place, end] : ends) {
+        const GroupReads& group = groups[{id, place}];
+        for (const auto& [offset, value] : committed_.due[place]) {
+          if (offset >= end) break;
+          const Moment passed = group.reached.first_above(offset);
+          if (group.seen.contains(offset) || group.leapt.first_above(offset) < passed ||
+              removals_.may_be_gone(place, offset, passed))
+            continue;
+          complain("unseen", "No member of the group '" + id + "' has got " + in_quotes(value) +
+                                 " at offset " + std::to_string(offset) + " of " + text_of(place) + ".");
+        }
+      }
+    }
+  }
+
+  // Whoever reads on for a group begins where that has committed, so that no later commit lies before an
+  // earlier one.
+  void check_commits() {
+    if (audit_.strangers || audit_.offsets_expire) return;
+    std::map<std::pair<std::string, Place>, std::vector<const History::Commit*>> commits;
+    for (const History::Commit& commit : history_.commits)
+      commits[{history_.clients[commit.client].group, commit.place}].push_back(&commit);
+    for (const History::Leap& leap : history_.leaps) {
+      std::erase_if(commits[{leap.group, leap.place}],
+                    [&leap](const History::Commit* commit) { return commit->begun > leap.after; });
+    }
+    for (const auto& [where, all] : commits) {
+      std::vector<const History::Commit*> ended;                     // in that order
+      std::int64_t late = std::numeric_limits<std::int64_t>::max();  // the group may be set back to here
+      for (const History::Commit* const commit : all) {
+        if (commit->fate == Fate::done) ended.push_back(commit);
+      }
+      std::stable_sort(ended.begin(), ended.end(),
+                       [](const auto* one, const auto* other) { return one->ended < other->ended; });
+      auto next = ended.begin();
+      const History::Commit* furthest = nullptr;
+      for (const History::Commit* const commit : all) {
+        for (; next != ended.end() && (*next)->ended < commit->begun; ++next) {
+          if (furthest == nullptr || (*next)->offset > furthest->offset) furthest = *next;
+        }
+        const bool may_be_set_back = late <= commit->offset;
+        if (commit->fate == Fate::unknown || commit->comes_late) late = std::min(late, commit->offset);
+        if (commit->fate != Fate::done || furthest == nullptr || commit->offset >= furthest->offset) continue;
+        if (may_be_set_back) continue;
+        complain("rewound", name(commit->client) + " has set the group '" + where.first +
+                                "' back to offset " + std::to_string(commit->offset) + " of " +
+                                text_of(where.second) + " after " + name(furthest->client) +
+                                " had committed " + std::to_string(furthest->offset) + ".");
+      }
+    }
+  }
+
+  // A retry that arrives late may store a record again, so only its first copy or its only one counts.
+  void check_reset(const Audit::Reset& reset) {
+    const auto is_old = [&reset](const History::Write* write) {
+      return write != nullptr && write->fate == Fate::done && write->ended < reset.begun;
+    };
+    const auto report = [this](const auto& read) {
+      complain("uncleared", name(read.client) + " has read " + in_quotes(read.value) + " in " +
+                                text_of(read.place) + " after a reset that should have deleted it.");
+    };
+    for (const History::Read& read : history_.reads) {
+      if (read.client != writes_.reader_of_all() || read.seen < reset.ended) continue;
+      const History::Write* const write = writes_.write_at(read.place, read.offset, read.value);
+      if (is_old(write) && (write->offset == read.offset || writes_.is_kept_once(*write))) report(read);
+    }
+    for (const History::Delivery& one : history_.deliveries) {
+      if (one.asked < reset.ended) continue;
+      const History::Write* const write = writes_.only_write(one.place, one.value);
+      if (is_old(write) && (write->id == one.id || writes_.is_kept_once(*write))) report(one);
+    }
+  }
+
+  const History& history_;
+  const Audit& audit_;
+  const WriteIndex writes_;
+  const Removals removals_;
+  std::vector<Anomaly> found_;
+  Audited all_;
+  Audited committed_;
+};
+
+// What somebody has read was written, and what he has read as committed was committed, whatever answer was
+// lost.
+void settle_by_reads(History& history, const Audit& audit) {
+  std::map<std::pair<Place, std::string_view>, History::Write*> writes;  // null: sent more than once
+  for (History::Write& write : history.writes) {
+    const auto [at, is_new] = writes.try_emplace({write.place, write.value}, &write);
+    if (!is_new) at->second = nullptr;
+  }
+  for (const History::Read& read : history.reads) {
+    History::Write* const write = writes[{read.place, read.value}];
+    if (write == nullptr) continue;
+    if (write->transaction != 0) {
+      Fate& whole = history.transactions[write->transaction - 1].fate;
+      if (whole == Fate::unknown && history.clients[read.client].read_committed) whole = Fate::done;
+      continue;
+    }
+    // A later copy of it may have replaced other records before a loss took it.
+    const bool may_have_lost_a_copy =
+        audit.compacted.contains(read.place.first) && audit.incomplete.contains(read.place);
+    if (write->fate != Fate::unknown || may_have_lost_a_copy) continue;
+    write->fate = Fate::done;
+    write->offset = read.offset;
+    write->ended = read.seen;
+    write->only_read = true;
+  }
+}
+
+// A commit without a response would otherwise excuse both the transaction's records and those that they
+// replace. The judge of a scenario reads to the very end, and so sees that in the last record of each key.
+void settle_by_absence(History& history, const Audit& audit) {
+  if (audit.compacted.empty() || audit.log_kind != Audit::LogKind::unknown) return;
+  const WriteIndex writes(history, audit);
+  if (writes.reader_of_committed() < 0) return;
+  const Removals removals(history, audit, writes);
+  std::set<std::uint32_t> uncommitted;
+  for (const History::Write& write : history.writes) {
+    if (write.fate == Fate::done && writes.fate_of(write) == Fate::unknown && !removals.may_be_missing(write))
+      uncommitted.insert(write.transaction);
+  }
+  // The reads have settled every transaction of which a record is there, unless its value is ambiguous.
+  for (const History::Read& read : history.reads) {
+    const History::Write* const write = writes.write_at(read.place, read.offset, read.value);
+    if (write != nullptr && history.clients[read.client].read_committed)
+      uncommitted.erase(write->transaction);
+  }
+  for (const std::uint32_t number : uncommitted) history.transactions[number - 1].fate = Fate::refused;
+}
+
+std::vector<Anomaly> check_without_the_excused(const History& history, const Audit& audit) {
+  if (!audit.losses.empty()) {
+    History rest = history;
+    Audit without_losses = audit;
+    excuse_losses(rest, without_losses);
+    without_losses.losses.clear();
+    return check_without_the_excused(rest, without_losses);
+  }
+  const auto is_open = [](const auto& one) { return one.fate == Fate::unknown; };
+  const bool doubts =
+      std::ranges::any_of(history.writes, is_open) || std::ranges::any_of(history.transactions, is_open);
+  if (audit.deleted.empty() && !doubts) return Judge(history, audit).run();
+  History left = history;
+  const auto is_gone = [&audit](const auto& one) { return audit.deleted.count(one.place.first) != 0; };
+  std::erase_if(left.writes, is_gone);
+  std::erase_if(left.reads, is_gone);
+  std::erase_if(left.deliveries, is_gone);
+  std::erase_if(left.commits, is_gone);
+  if (!audit.strangers) settle_by_reads(left, audit);
+  settle_by_absence(left, audit);
+  return Judge(left, audit).run();
+}
+
+}  // namespace
+
+std::vector<Anomaly> check_history(const History& history, const Audit& audit) {
+  std::vector<Anomaly> found = check_without_the_excused(history, audit);
+  if (std::ranges::count(found, "lost", &Anomaly::kind) > 0) return found;
+  if (std::optional<Anomaly> lost = find_unkept_write(history, audit)) found.push_back(*std::move(lost));
+  return found;
+}
+
+}  // namespace wt::clients

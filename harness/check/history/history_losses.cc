@@ -1,0 +1,220 @@
+#include "harness/check/history/history_losses.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "sim/controller/names.h"
+#include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/share/state.h"
+#include "sim/kafka/transactions/settings.h"
+
+namespace wt::clients {
+namespace {
+
+using Place = History::Place;
+
+bool loses_committed(const std::vector<LostRange>& ranges) {
+  return std::ranges::any_of(ranges,
+                             [](const LostRange& range) { return range.committed_end > range.begin; });
+}
+
+// Whether the partition of the internal `topic` that holds a group or a transactional id has lost committed
+// records.
+bool has_lost_state(const Audit& audit, std::string_view topic, const std::string& key) {
+  const auto count = audit.coordinator_partitions.find(std::string(topic));
+  if (key.empty() || count == audit.coordinator_partitions.end()) return false;
+  const auto ranges = audit.losses.find({count->first, kafka::group_partition(key, count->second)});
+  return ranges != audit.losses.end() && loses_committed(ranges->second);
+}
+
+// A consumer may wait at a hanging transaction or for records that are gone, and so may its producer.
+void note_stalled_readers(const History& history, LossEffects& effects) {
+  std::set<std::string> topics;
+  for (const Place& place : effects.truncated) topics.insert(place.first);
+  for (const Place& place : effects.undecided) topics.insert(place.first);
+  for (const History::Client& client : history.clients) {
+    const auto is_touched = [&](const std::string& topic) {
+      return effects.all_undecided || topics.contains(topic);
+    };
+    if (std::ranges::any_of(client.topics, is_touched)) effects.stalled_clients.insert(client.name);
+  }
+  for (const History::Read& read : history.reads) {
+    if (!effects.is_intact(read.place)) effects.stalled_clients.insert(history.clients[read.client].name);
+  }
+}
+
+// The reader of committed records may have stopped at a hanging transaction, so it takes over what the reader
+// of all records has seen outside of transactions.
+void forget_transactions(History& history, const Audit& audit, const LossEffects& effects) {
+  std::set<std::pair<Place, std::string>> values;
+  for (History::Write& write : history.writes) {
+    if (write.transaction != 0 && effects.may_hang(write.place)) values.emplace(write.place, write.value);
+  }
+  // Reads are known by their values, so a write outside transactions goes with its twin inside one.
+  for (History::Write& write : history.writes) {
+    if (!values.contains({write.place, write.value})) continue;
+    write.transaction = 0;
+    write.fate = Fate::unknown;
+    write.offset = -1;
+  }
+  std::erase_if(history.reads, [&](const History::Read& read) {
+    return effects.may_hang(read.place) && (history.clients[read.client].name == audit.committed ||
+                                            values.contains({read.place, read.value}));
+  });
+  // A name may have been used before, and the checker takes its last client.
+  std::size_t reader = history.clients.size();
+  while (reader > 0 && history.clients[reader - 1].name != audit.committed) --reader;
+  if (audit.committed.empty() || reader == 0) return;
+  for (std::size_t i = 0, count = history.reads.size(); i < count; ++i) {
+    if (!effects.may_hang(history.reads[i].place) ||
+        history.clients[history.reads[i].client].name != audit.all)
+      continue;
+    History::Read copy = history.reads[i];
+    copy.client = static_cast<std::uint32_t>(reader - 1);
+    history.reads.push_back(std::move(copy));
+  }
+}
+
+void forget_groups(History& history, Audit& audit, const LossEffects& effects) {
+  std::erase_if(history.commits, [&](const History::Commit& commit) {
+    return effects.truncated.contains(commit.place) ||
+           effects.groups.contains(history.clients[commit.client].group);
+  });
+  for (const std::string& group : effects.groups) audit.drained.erase(group);
+  for (auto& [group, ends] : audit.drained)
+    std::erase_if(ends, [&effects](const auto& end) { return !effects.is_intact(end.first); });
+}
+
+std::string partition_list(const std::set<Place>& places) {
+  std::set<std::string> names;
+  for (const Place& place : places) names.insert(place.first + "-" + std::to_string(place.second));
+  return name_list(names);
+}
+
+}  // namespace
+
+bool may_be_lost(const Audit& audit, const Place& place, std::int64_t offset, bool was_committed) {
+  const auto ranges = audit.losses.find(place);
+  return ranges != audit.losses.end() && std::ranges::any_of(ranges->second, [&](const LostRange& range) {
+           return offset >= range.begin && offset < (was_committed ? range.committed_end : range.end);
+         });
+}
+
+LossEffects effects_of_losses(const History& history, const Audit& audit) {
+  LossEffects effects;
+  bool any = false;
+  bool lost_share_state = false;
+  for (const auto& [place, ranges] : audit.losses) {
+    if (!loses_committed(ranges)) continue;
+    any = true;
+    if (place.first == kafka::kShareStateTopic) lost_share_state = true;
+    if (!controller::is_internal_topic(place.first)) effects.truncated.insert(place);
+    if (audit.strangers && place.first == kafka::kTransactionsTopic) effects.all_undecided = true;
+  }
+  if (!any) return effects;
+  if (audit.strangers) effects.undecided = effects.truncated;
+  for (std::uint32_t i = 0; i < history.clients.size(); ++i) {
+    const History::Client& client = history.clients[i];
+    const bool lost_group = has_lost_state(audit, kafka::kOffsetsTopic, client.group);
+    const bool lost_transactions = has_lost_state(audit, kafka::kTransactionsTopic, client.transactional_id);
+    if (lost_group) effects.groups.insert(client.group);
+    if (lost_transactions) effects.forgotten_producers.insert(i);
+    if (lost_group || lost_transactions) effects.stalled_clients.insert(client.name);
+    if (client.share && !client.share->group.empty() &&
+        (lost_share_state || has_lost_state(audit, kafka::kOffsetsTopic, client.share->group)))
+      effects.share_groups.insert(client.share->group);
+  }
+  for (const History::Write& write : history.writes) {
+    if (write.transaction == 0) continue;
+    if (effects.truncated.contains(write.place) || effects.forgotten_producers.contains(write.client))
+      effects.undecided.insert(write.place);
+  }
+  for (const History::OffsetWrite& write : history.offset_writes) {
+    if (has_lost_state(audit, kafka::kOffsetsTopic, write.group) ||
+        (write.transaction != 0 && effects.forgotten_producers.contains(write.commit.client)))
+      effects.groups.insert(write.group);
+  }
+  for (const History::Client& client : history.clients) {
+    if (effects.groups.contains(client.group)) effects.stalled_clients.insert(client.name);
+  }
+  note_stalled_readers(history, effects);
+  return effects;
+}
+
+std::string name_list(const std::set<std::string>& names) {
+  constexpr std::size_t kMost = 8;
+  std::string out;
+  std::size_t listed = 0;
+  for (const std::string& name : names) {
+    if (listed == kMost) return out + " and " + std::to_string(names.size() - kMost) + " more";
+    out += (listed++ == 0 ? "'" : ", '") + name + "'";
+  }
+  return out;
+}
+
+std::vector<std::string> describe_effects(const LossEffects& effects) {
+  std::vector<std::string> out;
+  if (!effects.truncated.empty()) {
+    out.push_back("The order of reads and the offsets of groups are not judged in " +
+                  partition_list(effects.truncated) + ", which lost committed records.");
+  }
+  if (effects.all_undecided || !effects.undecided.empty()) {
+    out.push_back("Transactional records and the progress of groups are not judged in " +
+                  (effects.all_undecided ? std::string("any partition") : partition_list(effects.undecided)) +
+                  ", because a marker or a coordinator's decision may have been lost.");
+  }
+  if (!effects.groups.empty()) {
+    out.push_back("The offsets and the progress of groups are not judged for " + name_list(effects.groups) +
+                  ", because their coordinator's log lost committed records.");
+  }
+  if (!effects.share_groups.empty()) {
+    out.push_back("The deliveries of share groups are not judged for " + name_list(effects.share_groups) +
+                  ", because a coordinator's log lost committed records.");
+  }
+  return out;
+}
+
+void excuse_losses(History& history, Audit& audit) {
+  const LossEffects effects = effects_of_losses(history, audit);
+  std::map<std::pair<Place, std::int64_t>, std::string> kept;
+  for (const History::Read& read : history.reads) {
+    if (!audit.all.empty() && history.clients[read.client].name == audit.all)
+      kept[{read.place, read.offset}] = read.value;
+  }
+  // The record that has taken a lost offset may have the same value, as tombstones do.
+  std::map<std::pair<Place, std::string_view>, int> sends;
+  for (const History::Write& write : history.writes) ++sends[{write.place, write.value}];
+  const auto is_lost = [&](const auto& record, bool was_committed) {
+    const auto there = kept.find({record.place, record.offset});
+    bool is_gone = there == kept.end() || there->second != record.value;
+    if constexpr (requires { record.fate; }) is_gone = is_gone || sends[{record.place, record.value}] > 1;
+    return is_gone && may_be_lost(audit, record.place, record.offset, was_committed);
+  };
+  for (History::Write& write : history.writes) {
+    if (write.fate != Fate::done || !is_lost(write, !history.clients[write.client].leader_acks)) continue;
+    write.fate = Fate::unknown;
+    write.offset = -1;
+  }
+  std::erase_if(history.reads, [&is_lost](const History::Read& read) { return is_lost(read, true); });
+  forget_transactions(history, audit, effects);
+  forget_groups(history, audit, effects);
+  audit.incomplete = effects.truncated;
+  for (const History::Write& write : history.writes) {
+    if (effects.may_hang(write.place)) audit.incomplete.insert(write.place);
+  }
+  // A read that stands alone is compared with no other read of its client. Where a transaction of an unknown
+  // producer may hang, nobody can tell which records a reader of committed records had to get.
+  std::uint64_t session = std::numeric_limits<std::uint64_t>::max();
+  for (History::Read& read : history.reads) {
+    if (effects.truncated.contains(read.place) || (audit.strangers && effects.may_hang(read.place))) {
+      read.session = session--;
+      read.fetch_offset = -1;
+    }
+  }
+}
+
+}  // namespace wt::clients

@@ -1,0 +1,234 @@
+// What the look-ups and descriptions of an admin client may say. A deposed broker may give an old response,
+// so only that of the rightful leader must include what clients knew before.
+#include <algorithm>
+#include <set>
+
+#include "harness/check/judge/final_logs.h"
+#include "harness/check/judge/models.h"
+#include "harness/core/journal/json_access.h"
+
+namespace wt::harness::scenario {
+namespace {
+
+using clients::Anomaly;
+using clients::Fate;
+using clients::History;
+using cluster::json::object;
+using cluster::json::value;
+using json_access::number_at;
+using json_access::text_at;
+
+constexpr std::int64_t kLatestOffset = -1;
+constexpr std::int64_t kEarliestOffset = -2;
+constexpr std::int64_t kHighestTimestamp = -3;
+
+const cluster::json::array& list_at(json_access::Members from, std::string_view name) {
+  return json_access::items(json_access::member(from, name));
+}
+
+// Returns null unless the list has exactly one item.
+const value& sole_item(json_access::Members from, std::string_view name) {
+  static const value kNone;
+  return list_at(from, name).size() == 1 ? list_at(from, name).front() : kNone;
+}
+
+class ResponseModel {
+ public:
+  ResponseModel(const History& history, const clients::Audit& audit, FinalLogs& logs,
+                const History::Exchange& exchange)
+      : history_(history),
+        audit_(audit),
+        logs_(logs),
+        exchange_(exchange),
+        request_(cluster::parse_object(exchange.request).value_or(object())),
+        response_(cluster::parse_object(exchange.response).value_or(object())),
+        is_committed_(number_at(request_, "isolationLevel") == 1) {}
+
+  // Returns what is wrong with the response, or nothing.
+  std::string check() {
+    const std::string& api = exchange_.api;
+    if (api.ends_with("GroupDescribe") || api == "DescribeGroups") return check_groups();
+    if (api.ends_with("Transactions")) return check_transactions();
+    const value& topic = sole_item(response_, api == "Fetch" ? "responses" : "topics");
+    const value& told = sole_item(topic, "partitions");
+    const value& asked = sole_item(sole_item(request_, "topics"), "partitions");
+    place_ = {text_at(topic, "name") + text_at(topic, "topic"),
+              number_at<std::int32_t>(told, "partitionIndex", number_at<std::int32_t>(told, "partition"))};
+    if (text_at(told, "errorCode") != "NONE" || !logs_.is_intact(place_) ||
+        number_at(request_, "replicaId", -1) != -1)
+      return "";
+    if (api == "ListOffsets") return check_lookup(number_at(asked, "timestamp"), told);
+    if (api == "OffsetForLeaderEpoch")
+      return check_epoch_end(number_at(asked, "leaderEpoch"), number_at(told, "endOffset"));
+    if (api == "DescribeProducers") return check_producers(told);
+    return api == "Fetch" ? check_fetch(told) : "";
+  }
+
+ private:
+  // Returns the end of what clients had seen or had been promised before the request.
+  std::int64_t known_end(bool committed) const {
+    std::int64_t end = 0;
+    if (exchange_.led != place_) return end;
+    for (const History::Read& read : history_.reads) {
+      if (read.seen < exchange_.begun && read.place == place_ &&
+          (!committed || history_.clients[read.client].read_committed))
+        end = std::max(end, read.offset + 1);
+    }
+    for (const History::Write& write : history_.writes) {
+      if (!committed && write.fate == Fate::done && write.ended < exchange_.begun && write.place == place_ &&
+          !history_.clients[write.client].leader_acks)
+        end = std::max(end, write.offset + 1);
+    }
+    return end;
+  }
+
+  // A transaction that commits later cannot have ended before the response.
+  bool is_open(const History::Write& write) const {
+    if (write.transaction == 0 || write.offset < 0 || write.place != place_) return false;
+    const History::Transaction& transaction = history_.transactions[write.transaction - 1];
+    return transaction.fate == Fate::done && transaction.ending > exchange_.ended;
+  }
+
+  std::string check_stable(std::int64_t end) const {
+    // The LSO never lies before the start of the log.
+    if (audit_.log_starts.contains(place_)) return "";
+    for (const History::Write& write : history_.writes) {
+      if (is_open(write) && write.offset < end)
+        return absl::StrCat("a transaction was open at offset ", write.offset);
+    }
+    return "";
+  }
+
+  std::string check_end(std::int64_t end, bool committed) const {
+    const std::int64_t known = known_end(committed);
+    if (end < known) return absl::StrCat("clients already knew offset ", known - 1);
+    return committed ? check_stable(end) : "";
+  }
+
+  std::string check_lookup(std::int64_t wanted_ms, const value& told) {
+    const std::int64_t offset = number_at(told, "offset");
+    const std::int64_t found_ms = number_at(told, "timestamp");
+    const FinalLogs::Log& log = logs_.all(place_);
+    if (wanted_ms == kLatestOffset) return check_end(offset, is_committed_);
+    // Each replica has a log start of its own.
+    if (wanted_ms == kEarliestOffset && is_shared() && !log.empty() && log.begin()->first < offset)
+      return absl::StrCat("the log still has offset ", log.begin()->first);
+    const bool wants_highest = wanted_ms == kHighestTimestamp;
+    if (wanted_ms < 0 && (!wants_highest || offset < 0)) return "";
+    if (offset >= 0 && found_ms < wanted_ms) return "that time is too early";
+    std::int64_t end = offset < 0 || wants_highest ? std::max(offset, known_end(is_committed_)) : offset;
+    if (!is_shared() && audit_.may_be_trimmed.contains(place_.first)) end = 0;
+    for (const auto& [at, read] : log) {
+      const std::int64_t time_ms = read->contents ? read->contents->timestamp_ms : -1;
+      const bool is_better = wants_highest ? time_ms > found_ms : time_ms >= wanted_ms;
+      if (at == offset ? time_ms != found_ms : at < end && is_better)
+        return absl::StrCat("the record at offset ", at, " has the timestamp ", time_ms);
+    }
+    return is_committed_ ? check_stable(offset + 1) : "";
+  }
+
+  std::string check_epoch_end(std::int64_t epoch, std::int64_t end) {
+    if (end < 0 || audit_.log_starts.contains(place_) ||
+        (!is_shared() && audit_.may_be_trimmed.contains(place_.first)))
+      return "";
+    const std::int64_t known = known_end(false);
+    for (const auto& [offset, read] : logs_.all(place_)) {
+      if (offset < known && (read->leader_epoch <= epoch) != (offset < end))
+        return absl::StrCat("the record at offset ", offset, " has the leader epoch ", read->leader_epoch);
+    }
+    return "";
+  }
+
+  std::string check_fetch(const value& told) const {
+    const std::int64_t hw = number_at(told, "highWatermark");
+    const std::int64_t lso = number_at(told, "lastStableOffset");
+    if (lso > hw) return "the LSO cannot exceed the HW";
+    // The HW of a new leader can lag until its followers have fetched.
+    if (!is_shared()) return check_stable(lso);
+    const std::string problem = check_end(hw, false);
+    return problem.empty() ? check_end(lso, true) : problem;
+  }
+
+  std::string check_producers(const value& told) const {
+    if (exchange_.led != place_ || audit_.log_starts.contains(place_)) return "";
+    for (const History::Write& write : history_.writes) {
+      if (!is_open(write) || write.ended > exchange_.begun) continue;
+      const std::int64_t id = history_.epochs.at(write.transaction).producer_id;
+      const auto has_it_open = [&](const value& producer) {
+        const std::int64_t start = number_at(producer, "currentTxnStartOffset");
+        return !producer.is_object() ||
+               (number_at(producer, "producerId") == id && start >= 0 && start <= write.offset);
+      };
+      if (std::ranges::none_of(list_at(told, "activeProducers"), has_it_open))
+        return absl::StrCat("producer ", id, " had a transaction open at offset ", write.offset);
+    }
+    return "";
+  }
+
+  std::string check_transactions() const {
+    for (const value& told : list_at(response_, "transactionStates")) {
+      const std::string id = text_at(told, "transactionalId");
+      const auto has_asked = [&](const auto& one) {
+        const History::Moment asked = history_.transactions[one.first - 1].ending;
+        return asked != 0 && asked < exchange_.ended &&
+               history_.clients[one.second.client].transactional_id == id;
+      };
+      if (std::ranges::count(history_.clients, id, &History::Client::transactional_id) > 0 &&
+          text_at(told, "transactionState").ends_with("Commit") &&
+          std::ranges::none_of(history_.epochs, has_asked))
+        return "nobody had asked to commit a transaction of '" + id + "'";
+    }
+    return "";
+  }
+
+  std::string check_groups() const {
+    for (const value& group : list_at(response_, "groups")) {
+      std::set<std::string> ids;
+      std::set<std::pair<std::string, std::int64_t>> owned;
+      for (const value& one : list_at(group, "members")) {
+        const std::string instance = text_at(one, "groupInstanceId") + text_at(one, "instanceId");
+        if (!instance.empty() && !ids.insert(instance).second)
+          return "only one member can be '" + instance + "'";
+        if (exchange_.api != "ConsumerGroupDescribe") continue;
+        for (const value& topic : list_at(json_access::member(one, "assignment"), "topicPartitions")) {
+          const auto is_taken = [&](const value& index) {
+            return index.is_int64() && !owned.emplace(text_at(topic, "topicId"), index.get_int64()).second;
+          };
+          if (std::ranges::any_of(list_at(topic, "partitions"), is_taken))
+            return "a partition can have only one owner";
+        }
+      }
+    }
+    return "";
+  }
+
+  bool is_shared() const { return audit_.log_kind == clients::Audit::LogKind::shared; }
+
+  const History& history_;
+  const clients::Audit& audit_;
+  FinalLogs& logs_;
+  const History::Exchange& exchange_;
+  const object request_;
+  const object response_;
+  const bool is_committed_;
+  History::Place place_;
+};
+
+}  // namespace
+
+Anomaly wrong_response(const History::Exchange& exchange, const std::string& problem) {
+  return {"response", absl::StrCat("A response to ", exchange.api, " is wrong, because ", problem,
+                                   ". The request ", exchange.request, " has got ", exchange.response, ".")};
+}
+
+std::optional<Anomaly> check_responses(const History& history, const clients::Audit& audit) {
+  if (history.exchanges.empty()) return std::nullopt;
+  FinalLogs logs(history, audit);
+  for (const History::Exchange& exchange : history.exchanges) {
+    const std::string problem = ResponseModel(history, audit, logs, exchange).check();
+    if (!problem.empty()) return wrong_response(exchange, problem);
+  }
+  return std::nullopt;
+}
+
+}  // namespace wt::harness::scenario

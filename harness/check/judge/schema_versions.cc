@@ -1,0 +1,167 @@
+#include "harness/check/judge/schema_versions.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include "harness/core/journal/json_access.h"
+
+namespace wt::harness::scenario {
+namespace {
+
+using clients::Fate;
+
+constexpr std::size_t kMostOrders = 2'000;
+// Each of the numbers widens to those behind it.
+constexpr std::array<std::string_view, 4> kAvroNumbers = {"int", "long", "float", "double"};
+
+bool is_avro_text(const std::string& type) {
+  return type == "string" || type == "bytes";
+}
+
+bool widens(const std::string& from, const std::string& to) {
+  if (is_avro_text(from) || is_avro_text(to)) return is_avro_text(from) && is_avro_text(to);
+  return std::ranges::find(kAvroNumbers, from) <= std::ranges::find(kAvroNumbers, to);
+}
+
+bool can_read(const FlatSchema& reader, const FlatSchema& writer) {
+  return reader.type == writer.type &&
+         std::ranges::all_of(reader.fields, [&](const FlatSchema::Field& field) {
+           const auto written = std::ranges::find(writer.fields, field.name, &FlatSchema::Field::name);
+           return written == writer.fields.end() ? !field.default_json.empty()
+                                                 : widens(written->type, field.type);
+         });
+}
+
+struct Versions {
+  std::set<std::size_t> applied;  // These calls have taken effect before their response.
+  std::string level;
+  std::map<std::int64_t, FlatSchema> live{};
+  std::map<std::int64_t, FlatSchema> cleared{};
+  std::int64_t next = 0;
+  std::strong_ordering operator<=>(const Versions&) const = default;
+
+  bool admits(const FlatSchema& schema, std::string_view rule) const {
+    if (rule == "NONE" || rule == "ALWAYS_COMPATIBLE") return true;
+    for (auto version = live.rbegin(); version != live.rend(); ++version) {
+      if (rule == "ALWAYS_INCOMPATIBLE") return false;
+      if (!rule.starts_with("FORWARD") && !can_read(schema, version->second)) return false;
+      if (!rule.starts_with("BACKWARD") && !can_read(version->second, schema)) return false;
+      if (!rule.ends_with("_TRANSITIVE")) break;
+    }
+    return true;
+  }
+
+  // A consumer's schema becomes the first version of an unused topic, which the history cannot tell from a
+  // used one.
+  bool subscribe(const SchemaCall& call) const {
+    if (live.empty() || level == "ALWAYS_INCOMPATIBLE") return true;
+    const bool is_own_rule =
+        level == "ALWAYS_COMPATIBLE" || level == "BACKWARD_TRANSITIVE" || level == "FULL_TRANSITIVE";
+    return admits(call.schema, is_own_rule ? level : "BACKWARD") == (call.fate == Fate::done);
+  }
+
+  // Carries out the call, and returns whether its result is the one that its client has got.
+  bool apply(const SchemaCall& call) {
+    const auto ends = [&call](bool succeeds) {
+      return call.fate == Fate::unknown || succeeds == (call.fate == Fate::done);
+    };
+    auto same = std::ranges::find_if(live, [&call](const auto& one) { return one.second == call.schema; });
+    switch (call.kind) {
+      case SchemaCall::Kind::add:
+        if (same == live.end() && admits(call.schema, level)) same = live.emplace(next++, call.schema).first;
+        [[fallthrough]];
+      case SchemaCall::Kind::find:
+        return ends(same != live.end()) &&
+               (call.version < 0 || (same != live.end() && same->first == call.version));
+      case SchemaCall::Kind::subscribe:
+        if (call.fate != Fate::unknown) return subscribe(call);
+        if (live.empty()) live.emplace(next++, call.schema);
+        return true;
+      case SchemaCall::Kind::fetch:
+        if (call.fate == Fate::refused)
+          return call.wants_latest ? live.empty() : !live.contains(call.version);
+        // The history has only the end of a Pulsar consumer's request, which a deletion may have overtaken.
+        if (cleared.contains(call.version)) return cleared.at(call.version) == call.schema;
+        return same != live.end() && same->first == call.version &&
+               (!call.wants_latest || std::next(same) == live.end());
+      case SchemaCall::Kind::test:
+        return ends(admits(call.schema, level));
+      case SchemaCall::Kind::remove:
+        return ends(live.erase(call.version) > 0);
+      case SchemaCall::Kind::clear:
+        cleared.merge(live);
+        return next++ == call.version || call.fate == Fate::unknown;
+      case SchemaCall::Kind::set_level:
+        level = call.level;
+    }
+    return true;
+  }
+};
+
+// Adds each state to which the open calls can lead. Returns false if they are too many.
+bool add_orders(std::set<Versions>& states, const std::set<std::size_t>& open,
+                const std::vector<SchemaCall>& calls) {
+  std::vector<Versions> unvisited(states.begin(), states.end());
+  while (!unvisited.empty() && states.size() < kMostOrders) {
+    const Versions before = std::move(unvisited.back());
+    unvisited.pop_back();
+    for (const std::size_t index : open) {
+      Versions after = before;
+      if (before.applied.contains(index) || !after.apply(calls[index])) continue;
+      // A call without a response stands for its retries too, so it stays available. Nobody retries a
+      // deletion.
+      if (calls[index].fate != Fate::unknown || calls[index].kind == SchemaCall::Kind::clear)
+        after.applied.insert(index);
+      if (states.insert(after).second) unvisited.push_back(std::move(after));
+    }
+  }
+  return unvisited.empty();
+}
+
+}  // namespace
+
+std::optional<FlatSchema> parse_flat_schema(const std::string& type, const std::string& definition) {
+  if (type == "STRING" || type == "EXTERNAL")
+    return definition.empty() ? std::optional(FlatSchema{type}) : std::nullopt;
+  const StatusOr<cluster::json::object> record = cluster::parse_object(definition);
+  if ((type != "AVRO" && type != "JSON") || !record.ok() || record->size() != 3 ||
+      json_access::text_at(*record, "type") != "record")
+    return std::nullopt;
+  FlatSchema schema{type, json_access::text_at(*record, "name")};
+  for (const cluster::json::value& one : json_access::items(json_access::member(*record, "fields"))) {
+    const cluster::json::value* const given = json_access::Members(one).find("default");
+    FlatSchema::Field field{json_access::text_at(one, "name"), json_access::text_at(one, "type"),
+                            given == nullptr ? "" : cluster::json::serialize(*given)};
+    if (!is_avro_text(field.type) && std::ranges::count(kAvroNumbers, field.type) == 0) return std::nullopt;
+    if (one.as_object().size() != (given == nullptr ? 2U : 3U)) return std::nullopt;
+    if (given != nullptr && (is_avro_text(field.type) ? !given->is_string() : !given->is_int64()))
+      return std::nullopt;
+    schema.fields.push_back(std::move(field));
+  }
+  return schema;
+}
+
+std::optional<const SchemaCall*> find_unexplained(const std::vector<SchemaCall>& calls,
+                                                  const std::string& level) {
+  std::multimap<clients::History::Moment, std::size_t> events;
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    events.emplace(calls[i].begun, i);
+    if (calls[i].fate != Fate::unknown) events.emplace(calls[i].ended, i);
+  }
+  std::set<Versions> states = {{.applied = {}, .level = level}};
+  std::set<std::size_t> open;
+  for (const auto& [moment, index] : events) {
+    if (open.insert(index).second) continue;
+    if (!add_orders(states, open, calls)) return std::nullopt;
+    open.erase(index);
+    for (Versions state : std::exchange(states, {})) {
+      if (state.applied.erase(index) > 0) states.insert(std::move(state));
+    }
+    if (states.empty()) return &calls[index];
+  }
+  return nullptr;
+}
+
+}  // namespace wt::harness::scenario

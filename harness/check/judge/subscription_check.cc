@@ -1,0 +1,93 @@
+// Pulsar's subscriptions must lose their backlog, and a topic with deduplication must hold each message once.
+#include <algorithm>
+
+#include "harness/check/judge/workload_checks.h"
+#include "sim/cluster/subscriptions.h"
+#include "sim/pulsar/policies/limits.h"
+
+namespace wt::harness::scenario {
+namespace {
+
+constexpr DurationNs kPublishersKept_ns = 6 * kHour_ns;  // then a broker forgets a producer that is away
+
+// Pulsar's policies, as they are at the end.
+pulsar::TopicLimits policies_of(Ending& ending, const std::string& topic) {
+  const controller::ImagePtr image = ending.cluster().image();
+  const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
+  return state == nullptr ? pulsar::TopicLimits() : pulsar::limits_of(*image, *state);
+}
+
+void note_deduplication(Ending& ending) {
+  if (ending.audit().strangers) return;  // they may have turned it on late
+  if (ending.cluster().kernel().now() - ending.cluster().kernel().epoch() >= kPublishersKept_ns) return;
+  std::set<std::string> topics;
+  for (const clients::History::Write& write : ending.history().writes) {
+    if (ending.history().clients[write.client].publishes) topics.insert(write.place.first);
+  }
+  for (const std::string& topic : topics) {
+    if (policies_of(ending, topic).deduplicates) ending.audit().deduplicated.insert(topic);
+  }
+}
+
+bool has_no_backlog(Ending& ending, const std::string& topic, const std::string& name) {
+  const auto views = cluster::subscriptions_of(ending.cluster(), topic);
+  const auto is_empty = [&name](const auto& view) { return view.name == name && view.backlog == 0; };
+  return views && std::count_if(views->begin(), views->end(), is_empty) ==
+                      ending.cluster().image()->topic(topic)->partition_count();
+}
+
+// Consumers take and acknowledge until nothing is left. Those that have left or were refused cannot.
+bool drain_subscription(Ending& ending, const std::string& topic, const std::string& name,
+                        Ending::Group consumers) {
+  const TimeNs limit_ns = ending.deadline_ns();
+  for (;;) {
+    const std::size_t delivered = ending.history().deliveries.size();
+    const auto polled = ending.tell_all(consumers, "poll");
+    if (!polled) return false;
+    for (const auto& [client, answer] : *polled) {
+      if (answer.contains("error") && answer.at("error").at("code") != "Timeout")
+        consumers.members.erase(client);
+    }
+    if (consumers.members.empty()) return true;
+    const auto told = ending.tell_all(consumers, "acknowledge");
+    if (!told) return false;
+    ending.note_awaited("the subscription '" + name + "' of " + topic + " has unacknowledged messages");
+    if (ending.cluster().kernel().now() >= limit_ns) return false;
+    // A broker counts an acknowledgement even when it cannot make it durable.
+    const auto is_refused = [](const auto& answer) { return answer.second.contains("error"); };
+    if (std::none_of(told->begin(), told->end(), is_refused) && has_no_backlog(ending, topic, name)) break;
+    // A consumer with a short queue needs many polls, so the pauses grow only while nothing arrives.
+    ending.look_away(ending.history().deliveries.size() > delivered ? ending.deadline_ns() : limit_ns);
+  }
+  if (policies_of(ending, topic).need_care()) return true;  // then brokers acknowledge, too
+  for (const auto& [place, end] : ending.ends()) {
+    if (place.first == topic) ending.audit().acknowledged[{name, place}] = end;
+  }
+  return true;
+}
+
+bool drain_subscriptions(Ending& ending) {
+  std::map<std::pair<std::string, std::string>, Ending::Group> all;
+  Ending::Group transactional;
+  for (const clients::History::Client& known : ending.living()) {
+    if (known.subscription && known.subscription->transactional) transactional.members.insert(known.name);
+    if (known.subscription && ending.audit().deleted.count(known.subscription->topic) == 0)
+      all[{known.subscription->topic, known.subscription->name}].members.insert(known.name);
+  }
+  // What a consumer acknowledged in a transaction that it has left open would never count.
+  if (!transactional.members.empty() && !ending.tell_all(transactional, "abort_transaction")) return false;
+  for (const auto& [subscription, consumers] : all) {
+    if (!drain_subscription(ending, subscription.first, subscription.second, consumers)) return false;
+  }
+  note_deduplication(ending);
+  return true;
+}
+
+}  // namespace
+
+WorkloadCheck subscription_check() {
+  return {
+      .drain = &drain_subscriptions, .subject = "subscription", .stuck = "a subscription keeps its backlog"};
+}
+
+}  // namespace wt::harness::scenario

@@ -1,0 +1,27 @@
+// The part of the judgement that belongs to one kind of workload. A check finds its clients in the history,
+// so it applies to a shrunk or handwritten scenario as it does to a generated one.
+#pragma once
+
+#include <vector>
+
+#include "harness/check/judge/ending.h"
+
+namespace wt::harness::scenario {
+
+struct WorkloadCheck {
+  // Lets the workload's clients finish, and notes in the audit what they must have seen. False: they are
+  // stuck.
+  bool (*drain)(Ending&) = nullptr;
+  const char* subject = "";  // Stuck clients fail the check "liveness.SUBJECT".
+  const char* stuck = "";
+  // Adds to the audit once the logs have been read. It may be null.
+  void (*complete_audit)(Ending&) = nullptr;
+  // Finds what check_history() does not know. It may be null.
+  std::vector<clients::Anomaly> (*find_anomalies)(const clients::History&, const clients::Audit&) = nullptr;
+};
+
+WorkloadCheck consumer_group_check();
+WorkloadCheck share_group_check();
+WorkloadCheck subscription_check();
+
+}  // namespace wt::harness::scenario

@@ -1,0 +1,34 @@
+// The anomalies that one history shows by itself, without another run to compare it with.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/check/oracle/roles.h"
+
+namespace wt::harness::oracle {
+
+struct Anomaly {
+  std::string topic;
+  std::string sentence;
+};
+
+using ReaderFilter = std::function<bool(const ClientRequest& fetch, const std::string& topic)>;
+// A reader received a record of a transaction that was aborted.
+std::optional<Anomaly> find_aborted_read(const History& history, const ReaderFilter& is_judged);
+// The same for the readers of the service, or else of the test.
+std::optional<Anomaly> find_aborted_read(const History& history, const Roles& roles, bool by_service);
+// The service committed a partition that was not assigned to it.
+std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& roles);
+// From that time on, a Pulsar subscription of the test received a message again.
+std::optional<Anomaly> find_redelivery_to_test(const History& history, const Roles& roles, TimeNs from_ns);
+// A replicated log has lost a record that it had acknowledged.
+std::optional<Anomaly> find_lost_write(const History& history, const std::string& topic);
+// A group has committed past a record that no member has received. `log` has the committed records that the
+// topic holds at the end, and only those can be unseen.
+std::optional<Anomaly> find_unseen(const History& history, const std::string& topic,
+                                   const std::vector<WrittenRecord>& log);
+
+}  // namespace wt::harness::oracle

@@ -1,0 +1,208 @@
+#include "harness/check/oracle/known_defects.h"
+
+#include <absl/strings/match.h>
+
+#include <algorithm>
+#include <set>
+#include <span>
+
+#include "harness/check/oracle/account.h"
+#include "harness/check/oracle/roles.h"
+
+namespace wt::harness::oracle {
+namespace {
+
+// One process may have several consumers with one client id. Each has its own connections, and within a group
+// its own partitions.
+class Stall {
+ public:
+  Stall(const History& history, const ClientRequest& hit)
+      : hit_(hit),
+        all_(history.requests),
+        later_(all_.subspan(static_cast<std::size_t>(&hit - all_.data()) + 1)) {
+    for (const ClientRequest& request : all_) {
+      if (request.connection == hit.connection)
+        own_.insert(request.partitions.begin(), request.partitions.end());
+    }
+  }
+
+  // A Fetch names no group, so each group that has asked for the offsets must have a connection that fetches.
+  bool never_fetches() const {
+    std::set<std::string> groups;
+    std::set<std::uint64_t> fetchers;
+    for (const ClientRequest& request : all_) {
+      if (request.api == "OffsetFetch" && is_alike(request)) groups.insert(request.group);
+    }
+    for (const ClientRequest& request : later_) {
+      if (request.api == "Fetch" && is_alike(request)) fetchers.insert(request.connection);
+    }
+    return !commits_later() && (fetchers.empty() || fetchers.size() < groups.size());
+  }
+
+  bool commits_later() const {
+    return std::ranges::any_of(later_, [this](const ClientRequest& request) {
+      return request.commits() && request.group == hit_.group && is_alike(request);
+    });
+  }
+
+  // The call begins with AddOffsetsToTxn, and a transaction ends only after it has returned.
+  bool is_sending_offsets() const {
+    const ClientRequest* last = nullptr;
+    for (const ClientRequest& request : all_) {
+      if (request.pid == hit_.pid && request.transactional_id == hit_.transactional_id &&
+          (request.api == "AddOffsetsToTxn" || request.api == "TxnOffsetCommit" || request.api == "EndTxn"))
+        last = &request;
+    }
+    return last != nullptr && last->api != "EndTxn" &&
+           (last->api == "AddOffsetsToTxn" || last->hit || !last->handled || !last->error.empty());
+  }
+
+ private:
+  bool is_alike(const ClientRequest& request) const {
+    return request.pid == hit_.pid && request.client_id == hit_.client_id &&
+           std::ranges::any_of(request.partitions, [this](const auto& one) { return own_.contains(one); });
+  }
+
+  const ClientRequest& hit_;
+  std::span<const ClientRequest> all_;
+  std::span<const ClientRequest> later_;
+  std::set<std::pair<std::string, std::int32_t>> own_;
+};
+
+std::string software_of(const ClientRequest& request, const History& history) {
+  const auto software = history.software.find(request.connection);
+  return software == history.software.end() ? "" : software->second;
+}
+
+bool is_of_librdkafka(const ClientRequest& request, const History& history) {
+  const std::string software = software_of(request, history);
+  return absl::StrContains(software, "rdkafka") || software.starts_with("confluent-kafka");
+}
+
+// Whether the batch that followed the rejected one became the first of its producer in that partition.
+bool was_overtaken(const WrittenRecord& hit, const History& history, DurationNs delay_ns) {
+  if (!hit.idempotent || !hit.request) return false;
+  const ClientRequest& rejected = history.requests[*hit.request];
+  if (rejected.error.empty() || !is_of_librdkafka(rejected, history)) return false;
+  std::size_t first = history.requests.size();
+  for (const WrittenRecord& one : history.records) {
+    if (one.request && one.at.topic == hit.at.topic && one.at.partition == hit.at.partition &&
+        history.requests[*one.request].pid == rejected.pid)
+      first = std::min(first, *one.request);
+  }
+  if (first <= *hit.request || first == history.requests.size()) return false;
+  // A request that waited behind the rejected one is handled in the instant of the rejection.
+  const ClientRequest& next = history.requests[first];
+  return next.connection == rejected.connection && next.time_ns <= rejected.time_ns + delay_ns;
+}
+
+// Whether a thread has waited ever since the request was made, and no call has come back from it. Only
+// virtual time shows the threads.
+bool is_inside_call(const ClientRequest& hit, const History& history) {
+  if (!history.events || !history.processes.contains(hit.pid)) return true;
+  const std::vector<traffic::ThreadWait>& waits = history.processes.at(hit.pid).waits;
+  const auto is_blocked = [&hit](const traffic::ThreadWait& one) {
+    return one.ended_ns == kNever_ns && one.began_ns <= hit.time_ns &&
+           hit.time_ns - one.began_ns < kSecond_ns;
+  };
+  const auto has_returned = [&hit](const traffic::ThreadWait& one) {
+    return one.ended_ns != kNever_ns && one.began_ns <= hit.time_ns && hit.time_ns < one.ended_ns;
+  };
+  return std::ranges::any_of(waits, is_blocked) && std::ranges::none_of(waits, has_returned);
+}
+
+// A consumer that was at work subscribes again by another path, on which no defect is known. A retry would
+// come between the error and the client's timeout.
+bool is_only_subscription(const ClientRequest& hit, const History& history, DurationNs delay_ns) {
+  return std::ranges::none_of(history.requests, [&](const ClientRequest& one) {
+    const DurationNs later_ns = one.time_ns - hit.time_ns;
+    const bool was_at_work = later_ns < 0 && (one.api == "ACK" || one.api == "FLOW");
+    const bool retries =
+        one.api == "SUBSCRIBE" && !one.hit && later_ns > delay_ns && later_ns < 2 * kSecond_ns;
+    return one.pid == hit.pid && one.topics == hit.topics && one.group == hit.group &&
+           (was_at_work || retries);
+  });
+}
+
+std::string defect_after(const ClientRequest& hit, const History& history, const FaultFacts& faults) {
+  if (!is_of_librdkafka(hit, history)) return "";
+  const Stall stall(history, hit);
+  if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches())
+    return "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
+  if (hit.api == "OffsetCommit" &&
+      (faults.gives_retriable_error || faults.loses_response || faults.fails_broker) &&
+      !stall.commits_later() && is_inside_call(hit, history))
+    return "librdkafka's synchronous commit sometimes does not return after it has lost its coordinator";
+  if (!hit.transactional_id.empty() && faults.fails_broker && stall.is_sending_offsets())
+    return "librdkafka's send_offsets_to_transaction sometimes does not return after the group's coordinator "
+           "crashed";
+  return "";
+}
+
+}  // namespace
+
+void excuse_known_loss(Account& account) {
+  if (!account.faults.gives_retriable_error) return;
+  for (const WrittenRecord& hit : account.history.hit_records) {
+    const auto is_missing = [&hit](const Difference& one) {
+      return one.kind == Difference::Kind::missing && one.topic == hit.at.topic;
+    };
+    if (std::ranges::none_of(account.differences, is_missing) ||
+        !was_overtaken(hit, account.history, account.faults.error_delay_ns))
+      continue;
+    for (const Row& row : account.expected(hit.at.topic).masks().rows({&hit}, account.writes)) {
+      const auto missing = std::ranges::find_if(account.differences, [&](const Difference& one) {
+        return is_missing(one) && one.row->form == row.form;
+      });
+      if (missing == account.differences.end()) continue;
+      account.differences.erase(missing);
+      account.excuses.insert(Excuse::known_loss);
+      account.note({VerdictKind::not_judged, hit.at.topic, hit.at.topic + " lacks " + quote(hit) + ".",
+                    "Kafka accepts a producer's second batch although it has rejected the first "
+                    "(KAFKA-15591), and librdkafka then reports both as written"});
+    }
+  }
+}
+
+KnownStall known_stall(const History& history, const FaultFacts& faults) {
+  for (const ClientRequest& request : history.requests) {
+    // The client of a process that has ended cannot be what hangs.
+    const auto has_ended = [&request](const ProcessChange& change) {
+      return change.pid == request.pid &&
+             (change.kind == ProcessChange::Kind::killed || change.kind == ProcessChange::Kind::exited);
+    };
+    if (!request.hit || std::ranges::any_of(history.changes, has_ended)) continue;
+    if (std::string defect = defect_after(request, history, faults); !defect.empty())
+      return {std::move(defect), request.pid};
+  }
+  return {};
+}
+
+KnownStall known_failed_start(const History& history, const FaultFacts& faults, bool must_last) {
+  const auto shows_it = [&](const ClientRequest& one) {
+    const auto is_later_work = [&one](const ClientRequest& other) {
+      return other.api == "ACK" && other.time_ns > one.time_ns && other.topics == one.topics &&
+             other.group == one.group;
+    };
+    return one.hit && one.api == "SUBSCRIBE" && !one.handled &&
+           software_of(one, history).starts_with("Pulsar-CPP") &&
+           is_only_subscription(one, history, faults.error_delay_ns) &&
+           (!must_last || std::ranges::none_of(history.requests, is_later_work));
+  };
+  const auto hit = std::ranges::find_if(history.requests, shows_it);
+  if (!faults.gives_retriable_error || hit == history.requests.end()) return {};
+  return {"Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error", hit->pid};
+}
+
+bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const History& history,
+                          const Progress& progress) {
+  std::set<std::string> others = progress.unread;
+  others.insert(progress.uncommitted.begin(), progress.uncommitted.end());
+  for (const Activity& reader : baseline.roles.activities) {
+    if (!reader.writes && service_of(baseline.first(), reader.pid) == service_of(history, stall.pid))
+      others.erase(reader.topic);
+  }
+  return others.empty();
+}
+
+}  // namespace wt::harness::oracle

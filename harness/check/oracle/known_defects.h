@@ -1,0 +1,29 @@
+// The stalls and losses of client libraries that no service can avoid. docs/reference/client-defects.md
+// describes them.
+#pragma once
+
+#include <string>
+
+#include "harness/check/oracle/observation.h"
+#include "harness/check/oracle/progress.h"
+
+namespace wt::harness::oracle {
+
+struct KnownStall {
+  std::string defect{};  // Empty if there is none.
+  int pid = 0;
+};
+
+// Finds the traces of a defect in the requests of a process that is still alive. It explains only the work
+// which that process leaves undone.
+KnownStall known_stall(const traffic::History& history, const FaultFacts& faults);
+
+// Returns a defect through which a consumer cannot be created, or nothing. With `must_last`, the
+// subscription has acknowledged nothing since, so the defect explains undone work.
+KnownStall known_failed_start(const traffic::History& history, const FaultFacts& faults, bool must_last);
+
+// Whether all undone work belongs to the service of the stalled process.
+bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const traffic::History& history,
+                          const Progress& progress);
+
+}  // namespace wt::harness::oracle

@@ -1,0 +1,104 @@
+// Tells the test from the service, by what each process reads and writes and by who started whom.
+//
+// Faults are aimed only at the service. When the evidence is unclear, a client counts as part of the test,
+// because a false alarm costs more than a missed bug.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "harness/check/traffic/history.h"
+
+namespace wt::harness::oracle {
+
+using traffic::ClientProcess;
+using traffic::ClientRequest;
+using traffic::Delivery;
+using traffic::History;
+using traffic::OffsetCommit;
+using traffic::ProcessChange;
+using traffic::RecordPosition;
+using traffic::WriteState;
+using traffic::WrittenRecord;
+
+// One client that reads or writes one topic.
+struct Activity {
+  int pid = 0;
+  int main_pid = 0;     // The main process of a service that has worker processes, and otherwise `pid`.
+  std::string process;  // its name
+  std::string client_id;
+  std::string group;             // of a reader; empty when it has none
+  std::string transactional_id;  // of a writer
+  std::string topic;
+  bool writes = false;
+  bool service = false;
+  bool reacts = false;  // It began to write only after its service had received records.
+  bool in_pulsar_transaction = false;
+  bool is_declared = false;  // Its process belongs to a --service.
+};
+
+// Shell patterns from --spare and --target. They match a client id, a process name, a group, a transactional
+// id, "read:TOPIC" or "write:TOPIC". When both lists match, the client is spared.
+struct RoleOverrides {
+  std::vector<std::string> spare;
+  std::vector<std::string> target;
+};
+
+struct Roles {
+  std::vector<Activity> activities;
+  // The clients whose service can be killed and started again, each with the number of generations from it
+  // up to the service's main process.
+  std::map<int, int> restartable;
+  // The other processes of the service by name, each with the reason why it is never killed.
+  std::map<std::string, std::string> unkillable;
+  std::set<std::string> guessed_commands;  // A restart repeats these command lines, which /proc has shown.
+  std::set<std::string> matched_overrides;
+  std::string guess;  // Why the roles are a guess. It is empty when the user or a reaction has shown them.
+
+  bool is_declared = false;  // The user has named the service's processes.
+
+  // For a request of the run from which the roles were inferred.
+  bool is_service(const ClientRequest& request) const;
+  // For a request of another run, whose processes have other ids.
+  bool resembles_service(const History& history, const ClientRequest& request,
+                         const std::string& topic) const;
+};
+
+enum class Side : std::uint8_t { service, test, unknown };
+
+// Tells who has sent the requests of any run. What the user has declared comes first, and the likeness to a
+// client of the roles' own run second. It remembers each client.
+class Sides {
+ public:
+  Sides(const Roles& roles, const History& history) : roles_(roles), history_(history) {}
+
+  Side of(const ClientRequest& request, const std::string& topic);
+  bool is_service(const ClientRequest& request, const std::string& topic) {
+    return of(request, topic) == Side::service;
+  }
+
+ private:
+  const Roles& roles_;
+  const History& history_;
+  std::map<std::tuple<int, bool, std::string, std::string, std::string, std::string>, Side, std::less<>>
+      known_;
+};
+
+// Returns the name that all instances and workers of the process's service share.
+std::string service_of(const History& history, int pid);
+
+// Returns the client id, or "a client".
+std::string client_of(const ClientRequest& request);
+
+Roles infer_roles(const History& history, const RoleOverrides& overrides = {});
+
+// One line for each client: "service  billing.py, client billing: reads orders, writes invoices".
+std::vector<std::string> describe_roles(const Roles& roles);
+
+// The script, module, jar or main class that an interpreter runs, or else the program's own name.
+std::string process_name(const std::vector<std::string>& arguments);
+
+}  // namespace wt::harness::oracle

@@ -1,0 +1,97 @@
+#include "harness/check/traffic/taps.h"
+
+#include <set>
+#include <utility>
+
+#include "harness/check/traffic/stored_records.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/controller/configs.h"
+#include "sim/faults/points.h"
+
+namespace wt::harness::traffic {
+namespace {
+
+void add_loaded_records(SimulatedCluster& simulated, History& history) {
+  std::set<RecordPosition> written;
+  for (const WrittenRecord& record : history.records) written.insert(record.at);
+  std::set<std::string> topics;
+  for (const Delivery& delivery : history.deliveries) {
+    if (written.contains(delivery.at) || !topics.insert(delivery.at.topic).second) continue;
+    for (WrittenRecord& record : read_stored_records(simulated, delivery.at.topic).records) {
+      if (!written.contains(record.at)) history.loaded.push_back(std::move(record));
+    }
+  }
+}
+
+}  // namespace
+
+Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
+    : simulated_(simulated), planned_rules_(planned_rules) {
+  simulated_.cluster().controls().watcher = &kafka_;
+  simulated_.kernel().trace().observe(this);
+}
+
+// A request passes its fault point in the same step in which a tap sees it or its result.
+void Taps::on_record(const TraceRecord& record) {
+  if (record.label->name == std::string_view("pulsar.command")) return pulsar_.on_command(record.a);
+  if (record.label->name == std::string_view("replica.loss")) return kafka_.on_loss();
+  if (record.label->name == std::string_view("kafka.refused.version")) {
+    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(record.b >> 16)))
+      history_.unsupported_versions[std::string(api->name)] = static_cast<std::int16_t>(record.b);
+    return;
+  }
+  if (record.label->name != std::string_view("fault.hit") || history_.requests.empty()) return;
+  const auto action = static_cast<FaultAction>(record.c);
+  if (action == FaultAction::observe) return;
+  const bool answered =
+      record.b == "kafka.request.answered"_point.hash || record.b == "kafka.fetch.read"_point.hash;
+  if (!answered && record.b != "kafka.request.received"_point.hash &&
+      record.b != "pulsar.command.received"_point.hash)
+    return;
+  ClientRequest& request = answered ? history_.requests[kafka_.last_handled()] : history_.requests.back();
+  if (!request.hit && record.a <= planned_rules_) {
+    request.hit = true;
+    if (request.writes()) request.pulsar ? pulsar_.on_hit() : kafka_.on_hit(request.connection);
+  }
+  const bool drops = action == FaultAction::kill_client || action == FaultAction::answer ||
+                     action == FaultAction::close || action == FaultAction::crash;
+  if (drops && !answered) request.handled = false;
+}
+
+History& Taps::stop() {
+  if (std::exchange(is_stopped_, true)) return history_;
+  Kernel& kernel = simulated_.kernel();
+  kernel.trace().unobserve(this);
+  simulated_.cluster().controls().watcher = nullptr;
+  history_.end_ns = kernel.now() - kernel.epoch();
+  history_.wall_start_ns = kernel.epoch();
+  history_.wall_end_ns = kernel.now();
+  for (const ClientRequest& request : history_.requests) {
+    if (!kernel.finding() && simulated_.cluster().streams().exists(request.connection))
+      history_.open_connections.insert(request.connection);
+  }
+  return history_;
+}
+
+History Taps::finish() {
+  stop();
+  if (const auto& finding = simulated_.kernel().finding()) {
+    history_.violation = finding->check + ": " + finding->message;
+    return std::move(history_);
+  }
+  kafka_.finish(simulated_);
+  pulsar_.finish();
+  add_loaded_records(simulated_, history_);
+  if (const controller::ImagePtr image = simulated_.cluster().image())
+    image->for_each_topic([&](const controller::TopicState& topic) {
+      history_.topics.insert(topic.name);
+      const config::Resolver configs =
+          controller::topic_configs(*image, topic.name, simulated_.cluster().broker_ids().front());
+      if (config::list_contains(configs.text(config::topic::kCleanupPolicy), "compact"))
+        history_.compacted_topics.insert(topic.name);
+    });
+  return std::move(history_);
+}
+
+}  // namespace wt::harness::traffic

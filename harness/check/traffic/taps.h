@@ -1,0 +1,37 @@
+// Writes the history of a cluster while it runs or is replayed.
+#pragma once
+
+#include "harness/check/traffic/kafka_tap.h"
+#include "harness/check/traffic/pulsar_tap.h"
+
+namespace wt::harness::traffic {
+
+class Taps final : private TraceObserver {
+ public:
+  // The first `planned_rules` rules are the faults of a search. Later ones belong to the test itself, and
+  // mark no request as hit.
+  Taps(SimulatedCluster& simulated, std::size_t planned_rules);
+  Taps(const Taps&) = delete;
+  Taps& operator=(const Taps&) = delete;
+  ~Taps() override { stop(); }
+
+  // It must be told the bytes of the outside connections.
+  PulsarTap& pulsar() { return pulsar_; }
+  const History& so_far() const { return history_; }
+  // What the clients do from now on is no part of the history.
+  History& stop();
+  // Adds what only the logs can tell. Reading them changes the course of the cluster.
+  History finish();
+
+ private:
+  void on_record(const TraceRecord& record) override;
+
+  SimulatedCluster& simulated_;
+  const std::size_t planned_rules_;
+  History history_;
+  KafkaTap kafka_{simulated_.cluster(), history_};
+  PulsarTap pulsar_{simulated_, history_};
+  bool is_stopped_ = false;
+};
+
+}  // namespace wt::harness::traffic

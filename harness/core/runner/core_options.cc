@@ -1,0 +1,65 @@
+#include "harness/core/runner/core_options.h"
+
+#include "sim/cluster/json_fields.h"
+#include "sim/cluster/key_store_configs.h"
+
+namespace wt::harness {
+namespace {
+
+// Between machines of one data centre, a message takes half a millisecond, and now and then more.
+LinkLatency real_link_latency() {
+  LinkLatency latency;
+  latency.base_ns = 500 * kMicrosecond_ns;
+  latency.tail_mean_ns = 2 * kMillisecond_ns;
+  latency.tail_ppm = 20'000;
+  return latency;
+}
+
+}  // namespace
+
+Status validate(const CoreOptions& options) {
+  constexpr double kFastest = 1e6;  // With a higher rate no client could do anything in time.
+  if (Status valid = cluster::validate(options.cluster); !valid.ok()) return valid;
+  if (options.rate > 0 && options.rate <= kFastest) return ok_status();
+  return make_status(StatusCode::kInvalidArgument,
+                     "The rate of the clock must be more than 0 and at most 1000000.");
+}
+
+void prepare(CoreOptions& options, WallClock& wall) {
+  if (options.resumed) return;
+  options.cluster.static_configs = cluster::without_key_store_secrets(options.cluster.static_configs);
+  // In virtual time only simulated clients could use Pulsar's side, so it must be asked for.
+  const bool is_pulsar_wanted = options.clock != ClockMode::virtual_time || options.cluster.pulsar;
+  options.cluster.pulsar = options.with_pulsar && is_pulsar_wanted && !options.cluster.replicated;
+  if (options.clock != ClockMode::virtual_time) {
+    options.cluster.registry = options.with_registry;
+    options.cluster.epoch_ns = starting_epoch_ns(options.clock, wall);
+  }
+  if (options.date_ns) options.cluster.epoch_ns = *options.date_ns;
+  if (options.real_delays && options.cluster.link_latency.is_zero()) {
+    options.cluster.link_latency = real_link_latency();
+  }
+  // Kafka waits so that more members can come to a new group, and so that many changes make one assignment.
+  if (!options.real_delays) {
+    options.cluster.group_configs.try_emplace("group.initial.rebalance.delay.ms", 0);
+    options.cluster.group_configs.try_emplace("group.consumer.assignment.interval.ms", 0);
+    options.cluster.group_configs.try_emplace("group.streams.initial.rebalance.delay.ms", 0);
+    options.cluster.group_configs.try_emplace("group.streams.assignment.interval.ms", 0);
+  }
+}
+
+Status configure_runner(const CoreOptions& options, const SimulatedCluster& simulated,
+                        RunnerOptions& runner) {
+  runner.clock = options.clock;
+  runner.rate = options.rate;
+  runner.resumes = options.resumed.has_value();
+  if (options.resumed) runner.recorded_addresses = options.resumed->listeners;
+  if (options.resumed) runner.output_window_bytes = options.resumed->output_window_bytes;
+  runner.listen = options.clock != ClockMode::virtual_time;
+  runner.options_json = cluster::to_json(simulated.cluster().options());
+  if (cluster::parse_object(runner.options_json).ok()) return ok_status();
+  return make_status(StatusCode::kInvalidArgument,
+                     "A text among the options (cluster id, user, password, rack, …) is not UTF-8.");
+}
+
+}  // namespace wt::harness

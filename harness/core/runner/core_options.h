@@ -1,0 +1,49 @@
+// The options of a session that every host has, whatever its sockets and files are.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "harness/core/runner/runner.h"
+#include "harness/core/simulation/simulated_cluster.h"
+
+namespace wt::harness {
+
+inline constexpr DurationNs kLongestJump_ns = 3'650 * kDay_ns;
+
+struct RecordingOptions {
+  enum class Where : std::uint8_t { off, memory, file };
+  Where where = Where::memory;
+  std::string path;                                 // of a file
+  std::uint64_t limit_bytes = 64ULL * 1024 * 1024;  // Beyond this size the recording is partial.
+};
+
+struct CoreOptions {
+  cluster::ClusterOptions cluster;
+  ClockMode clock = ClockMode::flow;
+  double rate = 1.0;
+  std::optional<TimeNs> date_ns;  // The clock begins here, whatever its mode is.
+  // Whether links between nodes take time, as in a data centre.
+  bool real_delays = false;
+  RecordingOptions recording;
+  // A cluster with ports has Pulsar and the schema registry unless they are turned off.
+  bool with_pulsar = true;
+  bool with_registry = true;
+  // Simulated clients record what they do and see in this history, which must outlive the session.
+  clients::History* history = nullptr;
+  // This is the head of the recording that the session goes on with. `cluster` must have its options, and
+  // SessionCore::resume() takes the place of wait_until_ready().
+  std::optional<JournalHead> resumed;
+};
+
+// The status is InvalidArgument with a sentence.
+Status validate(const CoreOptions& options);
+
+// Sets the cluster's options that follow from the others, such as its epoch.
+void prepare(CoreOptions& options, WallClock& wall);
+
+// Fills in the clock and the head of the recording. `simulated` was made from the prepared options.
+Status configure_runner(const CoreOptions& options, const SimulatedCluster& simulated, RunnerOptions& runner);
+
+}  // namespace wt::harness

@@ -1,0 +1,162 @@
+// The runner's calls that complete later: requests, advances and waits.
+#include <algorithm>
+#include <utility>
+
+#include "harness/core/runner/runner.h"
+
+namespace wt::harness {
+namespace {
+
+Status ended_by_finding() {
+  return make_status(StatusCode::kFailedPrecondition, "a finding has ended the run");
+}
+
+}  // namespace
+
+// Dropping a call reports stopped_status() to its callback.
+void Runner::enqueue(std::function<void()> call) {
+  if (!finished_) calls_.push_back(std::move(call));
+}
+
+void Runner::run_calls() {
+  while (!calls_.empty()) {
+    const std::function<void()> call = std::move(calls_.front());
+    calls_.pop_front();
+    call();
+  }
+  while (!advancing_ && !advances_.empty()) {
+    Advance next = std::move(advances_.front());
+    advances_.pop_front();
+    begin_advance(std::move(next));
+  }
+  if (advancing_) continue_advance();
+  if (!advancing_ && !watchers_.empty() && options_.clock == ClockMode::virtual_time) run_for_watchers();
+}
+
+// Results are held back until the end of the turn, so that the ports already show what a call has done.
+void Runner::run_callbacks() {
+  if (after_turn_.empty()) return;
+  for (const std::function<void()>& callback : std::exchange(after_turn_, {})) callback();
+}
+
+void Runner::execute(std::string request, Callback<StatusOr<std::string>> done) {
+  enqueue([this, request = std::move(request), done = exactly_once(std::move(done))] {
+    StatusOr<std::string> response = ended_by_finding();
+    if (!over_) {
+      const Status allowed = command_check_ ? command_check_(request) : ok_status();
+      response = allowed.ok() ? StatusOr<std::string>(record_and_execute(request)) : allowed;
+    }
+    after_turn_.emplace_back([done, response = std::move(response)]() mutable { done(std::move(response)); });
+  });
+}
+
+// --- advances ---
+
+void Runner::advance(DurationNs by_ns, bool silence_counts, Callback<Status> done) {
+  enqueue([this, by_ns, silence_counts, done = exactly_once(std::move(done))] {
+    advances_.push_back({by_ns, silence_counts, done});
+  });
+}
+
+void Runner::begin_advance(Advance advance) {
+  advancing_ = std::move(advance.done);
+  advance_start_ns_ = kernel_.now();
+  if (over_) return complete_advance(ended_by_finding());
+  if (guest_ != nullptr) {
+    run_until([] { return false; }, saturating_add(kernel_.now(), advance.by_ns));
+    return complete_advance(ok_status());
+  }
+  begin_batch();
+  if (recorder_ != nullptr) {
+    AdvancePayload payload;
+    payload.by_ns = advance.by_ns;
+    payload.silence_counts = advance.silence_counts;
+    recorder_->input_of(EntryKind::advance, payload);
+    recorder_->flush();
+  }
+  boundary_.begin_jump(advance.by_ns, advance.silence_counts);
+}
+
+// Runs one part, so that a long advance does not hold up other calls.
+void Runner::continue_advance() {
+  constexpr DurationNs kPart_ns = 20 * kMillisecond_ns;
+  constexpr std::uint64_t kInstantsBetweenLooks = 64;
+  const TimeNs before_ns = kernel_.now();
+  const std::int64_t until_wall_ns = wall_.monotonic_ns() + kPart_ns;
+  while (boundary_.jumping() && !boundary_.interrupted() && wall_.monotonic_ns() < until_wall_ns)
+    boundary_.run_jump(kInstantsBetweenLooks);
+  pacer_.jumped(kernel_.now() - before_ns);
+  if (!boundary_.jumping()) complete_advance(ok_status());
+}
+
+void Runner::complete_advance(const Status& status) {
+  // A cluster without ports has no clients whose clock could follow it.
+  if (options_.listen) wall_.move(kernel_.now() - advance_start_ns_);
+  after_turn_.emplace_back([done = std::exchange(advancing_, nullptr), status] { done(status); });
+}
+
+bool Runner::end_advance() {
+  if (!advancing_ || !boundary_.jumping()) return false;
+  begin_batch();
+  if (recorder_ != nullptr) recorder_->input(EntryKind::jump_ended, 0, {});
+  boundary_.end_jump();
+  complete_advance(make_status(StatusCode::kAborted, "another call has ended the jump"));
+  return true;
+}
+
+// --- waits ---
+
+void Runner::watch(std::function<bool()> condition, DurationNs timeout_ns, Callback<StatusOr<bool>> done,
+                   std::exception_ptr* thrown) {
+  enqueue([this, condition = std::move(condition), timeout_ns, done = exactly_once(std::move(done)), thrown] {
+    watchers_.push_back({condition, saturating_add(watch_time(), timeout_ns), done, thrown});
+  });
+}
+
+bool Runner::Watcher::holds() const {
+  try {
+    return condition();
+  } catch (...) {
+    if (thrown != nullptr) *thrown = std::current_exception();
+    return true;
+  }
+}
+
+TimeNs Runner::watch_time() const {
+  return options_.clock == ClockMode::frozen ? wall_.monotonic_ns() : kernel_.now();
+}
+
+TimeNs Runner::earliest_deadline() const {
+  TimeNs earliest_ns = kNever_ns;
+  for (const Watcher& watcher : watchers_) earliest_ns = std::min(earliest_ns, watcher.deadline_ns);
+  return earliest_ns;
+}
+
+void Runner::run_for_watchers() {
+  const auto any_holds = [this] { return std::ranges::any_of(watchers_, &Watcher::holds); };
+  run_until(any_holds, earliest_deadline());
+}
+
+void Runner::run_until(const std::function<bool()>& done, TimeNs limit_ns) {
+  if (guest_ == nullptr) return (void)boundary_.run_until(done, limit_ns);
+  const std::function<bool()> needs_look = [&] { return guest_->has_input() || done(); };
+  for (;;) {
+    guest_->run();
+    if (done() || kernel_.now() >= limit_ns || kernel_.finding() || boundary_.interrupted()) return;
+    (void)boundary_.run_until(needs_look, std::min(limit_ns, guest_->next_due()));
+  }
+}
+
+void Runner::check_watchers() {
+  if (watchers_.empty()) return;
+  const TimeNs now_ns = watch_time();
+  std::erase_if(watchers_, [&](const Watcher& watcher) {
+    const bool holds = watcher.holds();
+    // A wait does not time out during an advance, so that it sees the state at the end of that too.
+    const bool is_late = (now_ns >= watcher.deadline_ns && !advancing_) || kernel_.finding().has_value();
+    if (holds || is_late) watcher.done(holds);
+    return holds || is_late;
+  });
+}
+
+}  // namespace wt::harness

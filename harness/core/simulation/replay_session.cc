@@ -1,0 +1,31 @@
+#include "harness/core/simulation/replay_session.h"
+
+#include "harness/core/journal/kafka_translator.h"
+
+namespace wt::harness {
+
+StatusOr<cluster::ClusterOptions> recorded_options(const JournalHead& head) {
+  StatusOr<cluster::ClusterOptions> options = cluster::options_from_json(head.options_json);
+  if (!options.ok()) return options;
+  // Earlier releases started a broker without waiting for the stores, and their inputs rely on that timing.
+  options->activation_barrier = head.options_json.find(R"("start_stopped":)") != std::string::npos;
+  if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
+  return options;
+}
+
+ReplayResult replay_on(SimulatedCluster& simulated, JournalReader journal, ReplayOptions options) {
+  if (journal.head().listeners.empty()) simulated.start_without_listeners();
+  KafkaTranslator translator;
+  options.translator = &translator;
+  return replay(std::move(journal), simulated, options);
+}
+
+StatusOr<ReplayResult> replay_session(JournalReader journal, bool fast_paths) {
+  StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
+  if (!options.ok()) return options.status();
+  options->fast_paths = fast_paths;
+  SimulatedCluster simulated(*options);
+  return replay_on(simulated, std::move(journal));
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,263 @@
+#include "harness/core/timeline/pulsar_events.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+
+#include "harness/core/timeline/cluster_events.h"
+#include "harness/core/timeline/text.h"
+#include "sim/formats/schema/protobuf.h"
+#include "sim/kafka/wire/trace_text.h"
+#include "sim/pulsar/handlers/outcomes.h"
+#include "sim/pulsar/handlers/response_faults.h"
+#include "sim/pulsar/wire/commands_consume.h"
+#include "sim/pulsar/wire/commands_publish.h"
+#include "sim/pulsar/wire/commands_transaction.h"
+
+namespace wt::harness {
+namespace {
+
+using pulsar::CommandType;
+using schema::AnyMessage;
+
+constexpr const char* kNoName = "(no name)";
+// Commands stay unanswered on an open connection when a rule drops them or the broker closes a producer.
+constexpr std::size_t kMostWaiting = 100'000;
+
+// It is empty for a command that is unknown or cannot be decoded.
+AnyMessage decoded(const pulsar::Frame& frame) {
+  const pulsar::CommandInfo* const command = pulsar::find_command(frame.type);
+  if (command == nullptr) return {};
+  AnyMessage message(*command->table);
+  if (!protobuf::decode_into(message.table(), message.object(), frame.command).ok()) return {};
+  return message;
+}
+
+std::string details_of(const AnyMessage& message) {
+  constexpr std::size_t kMost_bytes = 4096;
+  return message ? shortened(kafka::trace_text(message.table(), message.object(), 0), kMost_bytes) : "";
+}
+
+std::string command_name(std::int32_t type) {
+  const pulsar::CommandInfo* const command = pulsar::find_command(type);
+  return command == nullptr ? "command " + std::to_string(type) : command->name;
+}
+
+bool is_routine(CommandType type) {
+  return type == CommandType::connect || type == CommandType::flow || type == CommandType::lookup ||
+         type == CommandType::partitioned_metadata || type == CommandType::get_last_message_id ||
+         type == CommandType::get_topics_of_namespace;
+}
+
+std::string place_of(const pulsar::CommandSubject& subject) {
+  if (subject.topic.empty()) return "";
+  const std::string partition = subject.topic + "-" + std::to_string(subject.partition);
+  return subject.subscription.empty() ? partition : partition + ", subscription " + subject.subscription;
+}
+
+std::string transaction_of(const pulsar::CommandFields& command) {
+  if (!command.txnid_most_bits || !command.txnid_least_bits) return "";
+  return "transaction " + pulsar::TxnId{*command.txnid_most_bits, *command.txnid_least_bits}.text();
+}
+
+// What a request asks for, besides whom it names.
+std::string content_of(const AnyMessage& message) {
+  if (const auto* send = message.get<pulsar::CommandSend>()) return counted(send->num_messages, "message");
+  if (const auto* subscribe = message.get<pulsar::CommandSubscribe>())
+    return std::string(pulsar::name_of(subscribe->sub_type)) +
+           (subscribe->read_compacted ? ", compacted" : "");
+  if (const auto* flow = message.get<pulsar::CommandFlow>()) return counted(flow->message_permits, "permit");
+  if (const auto* end = message.get<pulsar::CommandEndTxn>())
+    return end->txn_action == pulsar::TxnAction::abort ? "abort" : "commit";
+  const auto* const ack = message.get<pulsar::CommandAck>();
+  if (ack == nullptr || ack->message_id.empty()) return "";
+  const std::string first = "entry " + std::to_string(ack->message_id.front().entry_id);
+  if (ack->ack_type == pulsar::AckType::cumulative) return "up to " + first;
+  return ack->message_id.size() == 1 ? first
+                                     : first + " and " + std::to_string(ack->message_id.size() - 1) + " more";
+}
+
+std::string outcome_of(const AnyMessage& response, const pulsar::CommandFields& fields) {
+  if (const auto* receipt = response.get<pulsar::CommandSendReceipt>();
+      receipt != nullptr && receipt->message_id) {
+    const auto entry = static_cast<std::int64_t>(receipt->message_id->entry_id);
+    return entry < 0 ? "duplicate" : "entry " + std::to_string(entry);
+  }
+  if (const auto* producer = response.get<pulsar::CommandProducerSuccess>())
+    return producer->producer_ready ? "ok" : "waits for exclusive access";
+  return response.get<pulsar::CommandNewTxnResponse>() != nullptr ? transaction_of(fields) : "ok";
+}
+
+}  // namespace
+
+bool add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
+                      EventList& events) {
+  static constexpr std::array<std::string_view, 5> kStates = {"OPEN", "COMMITTING", "ABORTING", "COMMITTED",
+                                                              "ABORTED"};
+  const auto add_transaction = [&](std::string_view what) {
+    events.add(TimelineEvent::Kind::transaction, "transaction " + pulsar::TxnId{record.a, record.b}.text(),
+               what);
+  };
+  const auto add_topic = [&](const std::string& what) -> TimelineEvent& {
+    return events.add(TimelineEvent::Kind::topic, server_name(kernel, record.actor),
+                      texts.behind(record.a) + what);
+  };
+  switch (record.label->hash) {
+    case ("pulsar.txn.state"_label).hash():
+      add_transaction(record.c < kStates.size() ? kStates[record.c] : "changes its state");
+      return true;
+    case ("pulsar.txn.timed_out"_label).hash():
+      add_transaction("times out");
+      return true;
+    case ("pulsar.txn.stray"_label).hash():
+      add_transaction("is unknown to its coordinator, so a topic aborts its part");
+      return true;
+    case ("pulsar.compacted"_label).hash():
+      add_topic(" is compacted before entry " + std::to_string(record.b));
+      return true;
+    case ("pulsar.compacted.unreadable"_label).hash():
+      add_topic(" has a compacted copy that cannot be read").failed = true;
+      return true;
+    default:
+      return false;
+  }
+}
+
+PulsarEvents::ClientKey PulsarEvents::client_key(std::uint64_t connection,
+                                                 const pulsar::CommandFields& command) {
+  return {connection, command.producer_id.has_value(),
+          command.producer_id.value_or(command.consumer_id.value_or(0))};
+}
+
+// CONNECT has no request id, and its error has the greatest one.
+PulsarEvents::RequestKey PulsarEvents::request_key(std::uint64_t connection,
+                                                   const pulsar::CommandFields& command) {
+  if (!command.producer_id || command.request_id)
+    return {connection, false, command.request_id.value_or(~std::uint64_t{0}), 0};
+  return {connection, true, *command.producer_id, std::max(command.sequence_id, command.highest_sequence_id)};
+}
+
+void PulsarEvents::on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
+  const pulsar::CommandFields& command = subject.command;
+  if (command.type == CommandType::ping || command.type == CommandType::pong) return;
+  // Clients come and go even if nobody reads the timeline for a week.
+  if (waiting_.size() + clients_.size() >= next_sweep_at_) {
+    give_up_lost();
+    next_sweep_at_ = 2 * (waiting_.size() + clients_.size()) + 1000;
+  }
+  const std::string place = place_of(subject);
+  if (command.type == CommandType::close_producer || command.type == CommandType::close_consumer) {
+    clients_.erase(client_key(subject.connection, command));
+  } else if (!place.empty() && (command.producer_id || command.consumer_id)) {
+    Client& client = clients_[client_key(subject.connection, command)];
+    client.name = subject.name;
+    client.place = place;
+  }
+  const AnyMessage message = decoded(frame);
+  TimelineEvent event;
+  event.time_ns = cluster_.kernel().now();
+  event.broker = subject.broker;
+  event.who = subject.name.empty() ? kNoName : printable(subject.name);
+  event.what = command_name(frame.type);
+  const char* separator = " ";
+  for (const std::string& part : {place, content_of(message), transaction_of(command)}) {
+    if (!part.empty()) event.what += std::exchange(separator, ", ") + printable(part);
+  }
+  event.routine = is_routine(command.type);
+  // CONNECT carries the client's credentials.
+  if (in_full_ && command.type != CommandType::connect) event.request = details_of(message);
+  if (!command.has_response()) event.result = "expects no response";
+  if (!event.routine || in_full_) event.id = events_.add(event).id;
+  if (!command.has_response()) return;
+  if (waiting_.size() >= kMostWaiting) give_up(waiting_.extract(waiting_.begin()).mapped());
+  waiting_.emplace(request_key(subject.connection, command), std::move(event));
+}
+
+void PulsarEvents::on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& frame) {
+  // The first slice has the sizes and the whole command.
+  const StatusOr<pulsar::Frame> parsed = pulsar::parse_frame(frame.front().from(sizeof(std::uint32_t)));
+  if (!parsed.ok()) return;
+  const auto type = static_cast<CommandType>(parsed->type);
+  if (type == CommandType::ping || type == CommandType::pong) return;
+  if (pulsar::is_response(type)) return complete(connection, *parsed);
+  add_notice(broker, connection, *parsed);
+}
+
+void PulsarEvents::complete(std::uint64_t connection, const pulsar::Frame& response) {
+  const pulsar::CommandFields fields = pulsar::fields_of(response);
+  const RequestKey key = request_key(connection, fields);
+  const auto found = waiting_.lower_bound(key);
+  if (found == waiting_.end() || found->first != key) return;
+  TimelineEvent waiting = std::move(waiting_.extract(found).mapped());
+  const AnyMessage message = decoded(response);
+  const std::optional<pulsar::Refusal> error = pulsar::refusal_in(response);
+  if (waiting.id == 0 && !error) return;
+  const std::uint64_t id = waiting.id;
+  TimelineEvent* const event = id == 0 ? &events_.add(std::move(waiting)) : events_.change(id);
+  if (event == nullptr) return;
+  event->by_response = id == 0;
+  event->took_ns = cluster_.kernel().now() - event->time_ns;
+  event->result = error ? pulsar::server_error_name(error->error) : outcome_of(message, fields);
+  event->failed = error.has_value();
+  event->routine = event->routine && !error;
+  if (const auto* producer = message.get<pulsar::CommandProducerSuccess>())
+    event->who = printable(producer->producer_name);
+  if (in_full_) event->response = details_of(message);
+}
+
+// What a broker sends on its own account.
+void PulsarEvents::add_notice(std::int32_t broker, std::uint64_t connection, const pulsar::Frame& notice) {
+  const pulsar::CommandFields fields = pulsar::fields_of(notice);
+  const auto found = clients_.find(client_key(connection, fields));
+  if ((!fields.producer_id && !fields.consumer_id) || found == clients_.end()) return;
+  Client& client = found->second;
+  const AnyMessage message = decoded(notice);
+  const auto* const delivery = message.get<pulsar::CommandMessage>();
+  const std::uint64_t entry = delivery == nullptr ? 0 : delivery->message_id.entry_id;
+  const bool continues = delivery != nullptr && delivery->redelivery_count == 0 &&
+                         entry == client.last_entry + 1 && client.delivery_event == events_.last_notable();
+  client.last_entry = entry;
+  if (TimelineEvent* const same = continues ? events_.change(client.delivery_event) : nullptr) {
+    same->result = "entries " + std::to_string(client.first_entry) + " to " + std::to_string(entry);
+    return;
+  }
+  TimelineEvent& event =
+      events_.add(TimelineEvent::Kind::request, client.name.empty() ? kNoName : client.name,
+                  "gets " + command_name(notice.type) + " " + client.place);
+  event.broker = broker;
+  event.took_ns = 0;
+  if (in_full_) event.response = details_of(message);
+  client.first_entry = entry;
+  client.delivery_event = delivery != nullptr && delivery->redelivery_count == 0 ? event.id : 0;
+  if (delivery != nullptr) {
+    event.result = "entry " + std::to_string(entry);
+    if (delivery->redelivery_count > 0)
+      event.result += ", redelivery " + std::to_string(delivery->redelivery_count);
+  } else if (const auto* change = message.get<pulsar::CommandActiveConsumerChange>()) {
+    event.result = change->is_active ? "active" : "inactive";
+  } else {
+    event.result =
+        fields.type == CommandType::reached_end_of_topic ? "no more messages" : "closed by the broker";
+  }
+}
+
+void PulsarEvents::give_up(const TimelineEvent& waiting) {
+  TimelineEvent* const event = events_.change(waiting.id);
+  if (event == nullptr) return;
+  event->result = "no response";
+  event->failed = !event->routine;
+}
+
+void PulsarEvents::give_up_lost() {
+  const auto is_lost = [this](const auto& item) {
+    return !cluster_.streams().exists(std::get<0>(item.first));
+  };
+  for (const auto& item : waiting_) {
+    if (is_lost(item)) give_up(item.second);
+  }
+  std::erase_if(waiting_, is_lost);
+  std::erase_if(clients_, is_lost);
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,368 @@
+#include "harness/core/timeline/readers.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "harness/core/timeline/request_phrases.h"
+#include "sim/kernel/refusals.h"
+
+namespace wt::harness {
+namespace {
+
+constexpr DurationNs kLookupLife_ns = 10 * kSecond_ns;
+constexpr std::size_t kMostReaders = 100'000;
+
+std::string consumer_text(const std::string& group, const std::string& client) {
+  return group.empty() ? client_text(client) : "The group " + group;
+}
+
+}  // namespace
+
+bool Readers::on_record(const TraceRecord& record, const TracedTexts& texts) {
+  switch (record.label->hash) {
+    case ("kafka.group_client"_label).hash():
+      caller_ = {texts.behind(record.a), texts.behind(record.b), record.c};
+      return true;
+    case ("kafka.assigned"_label).hash():
+      add_assignment(record);
+      return true;
+    case ("kafka.committed"_label).hash():
+      add_lookup(record);
+      return true;
+    case ("kafka.fetch.reader"_label).hash():
+      caller_ = {texts.behind(record.a), "", record.b,
+                 record.c == 1 ? Isolation::read_committed : Isolation::read_uncommitted};
+      return true;
+    case ("kafka.fetch.read"_label).hash():
+      add_read(record, texts.behind(record.a));
+      return true;
+    case ("kafka.fetch.outside"_label).hash():
+      add_outside(record, texts.behind(record.a));
+      return true;
+    case ("partition.retention"_label).hash():
+      remembered(history_.expired_before, record.c + record.a) = static_cast<std::int64_t>(record.b);
+      return true;
+    default: {
+      const bool is_known = waiting_.on_record(record, texts);
+      return members_.on_record(record, texts) || is_known;
+    }
+  }
+}
+
+void Readers::add_assignment(const TraceRecord& record) {
+  const std::optional<Membership> membership = Membership::of(cluster_, caller_.group);
+  members_.assign({caller_.group, record.a}, caller_.client, caller_.connection, record.b, membership);
+  if (membership) waiting_.assign(caller_.group, *membership, record.a);
+}
+
+// A reader whose group is unknown may be one of this group.
+std::int64_t Readers::fetched_offset(const std::string& group, const broker::Partition& log) const {
+  const std::uint64_t partition = subject_key(log.identity().topic, log.identity().index);
+  std::int64_t offset = -1;
+  for (auto at = readers_.lower_bound({partition, 0}); at != readers_.end() && at->first.first == partition;
+       ++at) {
+    const Reader& reader = at->second;
+    if (reader.name.group == group || reader.name.group.empty()) offset = std::max(offset, reader.next);
+  }
+  return offset;
+}
+
+void Readers::add_lookup(const TraceRecord& record) {
+  constexpr std::size_t kMostLookups = 64;
+  std::vector<Lookup>& lookups = remembered(lookups_, {record.a, caller_.client});
+  std::erase_if(lookups, [&](const Lookup& one) { return one.group == caller_.group; });
+  if (lookups.size() == kMostLookups) lookups.erase(lookups.begin());
+  lookups.push_back({caller_.group, static_cast<std::int64_t>(record.b), record.time_ns});
+}
+
+// Returns the OffsetFetch from which a fetch at that offset follows. Its group is empty if several fit.
+std::optional<Readers::Lookup> Readers::take_lookup(std::uint64_t partition, std::int64_t offset) {
+  const auto found = lookups_.find({partition, caller_.client});
+  if (found == lookups_.end()) return std::nullopt;
+  std::vector<Lookup>& lookups = found->second;
+  std::erase_if(lookups,
+                [&](const Lookup& one) { return cluster_.kernel().now() - one.time_ns > kLookupLife_ns; });
+  for (const std::int64_t commit : {offset, std::int64_t{-1}}) {
+    const auto first = std::ranges::find(lookups, commit, &Lookup::commit);
+    if (first == lookups.end()) continue;
+    if (std::ranges::count(lookups, commit, &Lookup::commit) > 1) return Lookup{"", commit};
+    Lookup taken = std::move(*first);
+    lookups.erase(first);
+    return taken;
+  }
+  return std::nullopt;
+}
+
+// A consumer goes on over another connection when the leader has moved.
+Readers::Name Readers::predecessor(std::uint64_t partition, std::int64_t offset) {
+  constexpr int kMostClosed = 8;
+  Name name{"", caller_.client};
+  bool is_found = false;
+  int closed = 0;
+  for (auto at = readers_.lower_bound({partition + 1, 0}); at != readers_.begin();) {
+    if ((--at)->first.first != partition) break;
+    if (!is_found && at->second.client == caller_.client && at->second.next == offset) {
+      name = at->second.name;
+      is_found = true;
+    }
+    if (!cluster_.streams().exists(at->first.second) && ++closed > kMostClosed) at = readers_.erase(at);
+  }
+  return name;
+}
+
+Readers::Reader* Readers::reader_of(std::uint64_t partition, std::int64_t offset,
+                                    std::optional<std::int64_t>& commit) {
+  const std::pair key(partition, caller_.connection);
+  auto known = readers_.find(key);
+  if (known != readers_.end() && known->second.next == offset) {
+    // The same consumer has asked again, after a rebalance.
+    if (const auto asked = lookups_.find({partition, caller_.client}); asked != lookups_.end())
+      std::erase_if(asked->second, [&](const Lookup& one) { return one.group == known->second.name.group; });
+    return &known->second;
+  }
+  if (known == readers_.end() && readers_.size() >= kMostReaders) {
+    if (!has_lost_track_)
+      std::erase_if(readers_,
+                    [this](const auto& one) { return !cluster_.streams().exists(one.first.second); });
+    has_lost_track_ = has_lost_track_ || readers_.size() > kMostReaders / 2;
+    if (has_lost_track_) return nullptr;
+  }
+  if (known != readers_.end() && !known->second.name.group.empty()) return &known->second;
+  const std::optional<Lookup> lookup = take_lookup(partition, offset);
+  if (!lookup && known != readers_.end()) return &known->second;
+  Name name;
+  if (lookup) {
+    commit = lookup->commit;
+    // Consumers that cannot be told apart by their group are told apart by their connection.
+    name = {lookup->group,
+            lookup->group.empty() ? absl::StrCat(caller_.client, " ", caller_.connection) : ""};
+    if (const auto earlier = consumers_.find(name);
+        earlier != consumers_.end() && !is_connected(earlier->second))
+      consumers_.erase(earlier);
+  } else {
+    name = predecessor(partition, offset);
+  }
+  return &(readers_[key] = {std::move(name), caller_.client});
+}
+
+void Readers::add_read(const TraceRecord& record, const std::string& topic) {
+  constexpr std::size_t kMostConsumers = 10'000;
+  constexpr std::size_t kManyConnections = 64;
+  const std::int32_t number = high_of(record.b);
+  const auto offset = static_cast<std::int64_t>(record.c);
+  const std::uint64_t partition = subject_key(topic, number);
+  std::optional<std::int64_t> commit;
+  Reader* const reader = reader_of(partition, offset, commit);
+  if (reader == nullptr) return;
+  const bool has_jumped = reader->next != offset;
+  if (has_jumped || reader->first < 0) reader->first = offset;
+  reader->next = offset + low_of(record.b);
+  if (consumers_.size() >= kMostConsumers && !consumers_.contains(reader->name)) {
+    std::erase_if(consumers_, [this](const auto& one) { return !is_connected(one.second); });
+    if (consumers_.size() >= kMostConsumers / 2) consumers_.clear();
+    has_lost_track_ = true;
+  }
+  Consumer& consumer = consumers_[reader->name];
+  if (consumer.connections.insert(caller_.connection).second &&
+      consumer.connections.size() % kManyConnections == 0)
+    std::erase_if(consumer.connections,
+                  [this](std::uint64_t one) { return !cluster_.streams().exists(one); });
+  if (reader->next > offset) consumer.received_partitions.emplace(topic, number);
+  if (consumer.has_received) return;
+  if (consumer.first_ns == 0) consumer.first_ns = record.time_ns;
+  consumer.last_ns = record.time_ns;
+  consumer.client = caller_.client;
+  consumer.isolation = caller_.isolation;
+  if (!has_jumped && reader->next == offset) return;
+  const broker::Partition* const log = leader_log(cluster_, topic, number);
+  if (reader->next > offset &&
+      (log == nullptr || may_hold_record(*log, offset, reader->next, caller_.isolation))) {
+    consumer.has_received = true;
+    consumer.starts.clear();
+    members_.note_received(reader->name.group);
+    return;
+  }
+  if (!has_jumped || log == nullptr) return;
+  Start& start = consumer.starts[{topic, number}];
+  if (commit) start.commit = commit;
+  start.offset = offset;
+  start.log_start = log->log_start_offset();
+  const bool is_at_end = !may_hold_record(*log, offset, log->high_watermark(), Isolation::read_uncommitted);
+  start.skips_records = is_at_end && may_hold_record(*log, start.log_start, offset, caller_.isolation);
+  const auto expired = history_.expired_before.find(partition);
+  start.follows_expiry = is_at_end && expired != history_.expired_before.end() && expired->second == offset &&
+                         start.commit != offset;
+  // What a reset has deleted belonged to an earlier test.
+  const auto at_reset = ends_at_reset_.find(partition);
+  start.follows_deletion = is_at_end && offset == start.log_start && start.commit.value_or(-1) == -1 &&
+                           offset > (at_reset == ends_at_reset_.end() ? 0 : at_reset->second);
+}
+
+void Readers::add_outside(const TraceRecord& record, const std::string& topic) {
+  const std::int32_t number = high_of(record.b);
+  const auto offset = static_cast<std::int64_t>(record.c);
+  const std::uint64_t partition = subject_key(topic, number);
+  std::optional<std::int64_t> commit;
+  const Reader* const reader = reader_of(partition, offset, commit);
+  const broker::Partition* const log = leader_log(cluster_, topic, number);
+  if (reader == nullptr || log == nullptr) return;
+  const std::string who = consumer_text(reader->name.group, caller_.client);
+  const std::string name = log->identity().name();
+  // What a reset has deleted belonged to an earlier test, and a new reader at offset 0 only wants the start.
+  const auto at_reset = ends_at_reset_.find(partition);
+  const std::int64_t from = std::max(offset, at_reset == ends_at_reset_.end() ? 0 : at_reset->second);
+  const auto expired = history_.expired_before.find(partition);
+  std::string text;
+  if (offset > log->log_end_offset()) {
+    text = absl::StrCat(who, " asked for offset ", offset, " of ", name,
+                        " and got OFFSET_OUT_OF_RANGE: the log ended at ", log->log_end_offset(), ".");
+  } else if (from < log->log_start_offset() && (reader->next >= 0 || !reader->name.group.empty())) {
+    text = absl::StrCat(who, " has missed ", offsets_text(from, log->log_start_offset() - from), " of ", name,
+                        " and got OFFSET_OUT_OF_RANGE: the records ",
+                        expired != history_.expired_before.end() && expired->second > from
+                            ? "expired by retention"
+                            : "were deleted",
+                        " before it read them.");
+  } else {
+    return;
+  }
+  TroubleHistory::Incident& incident =
+      remembered(history_.incidents, absl::StrCat("outside ", name, " ", who));
+  incident = {record.time_ns, {Trouble::Kind::silent, std::move(text), {name}}};
+}
+
+bool Readers::is_connected(const Consumer& consumer) const {
+  return std::ranges::any_of(consumer.connections,
+                             [this](std::uint64_t one) { return cluster_.streams().exists(one); });
+}
+
+bool Readers::is_connected(const std::string& group) const {
+  const auto found = consumers_.find({group, ""});
+  return found != consumers_.end() && is_connected(found->second);
+}
+
+std::set<std::pair<std::string, std::int32_t>> Readers::received_partitions(const std::string& group) const {
+  const auto found = consumers_.find({group, ""});
+  if (found == consumers_.end()) return {};
+  return found->second.received_partitions;
+}
+
+bool Readers::has_fetched_all(const std::string& group, const broker::Partition& log) const {
+  const std::uint64_t partition = subject_key(log.identity().topic, log.identity().index);
+  return std::any_of(
+      readers_.lower_bound({partition, 0}), readers_.lower_bound({partition + 1, 0}), [&](const auto& one) {
+        const Reader& reader = one.second;
+        return (reader.name.group == group || reader.name.group.empty()) &&
+               reader.next >= log.last_stable_offset() && cluster_.streams().exists(one.first.second);
+      });
+}
+
+std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Partition& log,
+                                      const Start& start) {
+  // A service that restarts without new input is healthy, so only one that keeps waiting is named.
+  constexpr DurationNs kLongWait_ns = 4 * kSecond_ns;
+  const std::string name = log.identity().name();
+  const std::int64_t lso = log.last_stable_offset();
+  if (consumer.isolation == Isolation::read_committed &&
+      !may_hold_record(log, start.offset, lso, consumer.isolation) &&
+      may_hold_record(log, start.offset, lso, Isolation::read_uncommitted))
+    return absl::StrCat("it reads committed records, and all records of ", name, " from offset ",
+                        start.offset, " on were aborted");
+  if (start.follows_expiry)
+    return absl::StrCat("the records of ", name, " before offset ", start.offset,
+                        " had expired by retention when it began");
+  if (start.follows_deletion)
+    return absl::StrCat("the records of ", name, " before offset ", start.offset,
+                        " had been deleted when it began");
+  if (!start.skips_records) return "";
+  const std::string skipped = offsets_text(start.log_start, start.offset - start.log_start);
+  if (start.commit == start.offset) {
+    if (consumer.last_ns - consumer.first_ns < kLongWait_ns) return "";
+    return absl::StrCat("it began at the end of ", name, ", because the group had already committed offset ",
+                        start.offset);
+  }
+  if (start.commit == -1)
+    return absl::StrCat("it had no committed offset and began at the end of ", name,
+                        " (latest), so it skipped ", skipped);
+  // A Fetch does not say whether the application has chosen its offset or auto.offset.reset has.
+  return absl::StrCat("it asked for offset ", start.offset, ", which was the end of ", name,
+                      ", so it skipped ", skipped);
+}
+
+void Readers::add_to(Audience& audience) const {
+  for (const auto& [name, consumer] : consumers_) {
+    for (const auto& place : consumer.received_partitions) audience.read.insert(place.first);
+    for (const auto& [place, start] : consumer.starts) {
+      audience.read.insert(place.first);
+      audience.waiting[place.first] = {consumer_text(name.group, consumer.client), consumer.first_ns};
+    }
+  }
+}
+
+void Readers::examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,
+                              Findings& found) const {
+  const std::string who = consumer_text(name.group, consumer.client);
+  for (const auto& [topic, number] : consumer.received_partitions) {
+    const broker::Partition* const log = leader_log(cluster_, topic, number);
+    for (const std::uint64_t connection : consumer.connections) {
+      const auto reader = readers_.find({subject_key(topic, number), connection});
+      if (log == nullptr || reader == readers_.end() || reader->second.next <= log->log_start_offset())
+        continue;
+      const std::string cause = pulsar_data_for_registry(
+          cluster_, *log, reader->second.first, reader->second.next, patience.held_ns == kAtTheEnd.held_ns);
+      if (cause.empty()) continue;
+      found.affect(
+          Trouble::Kind::silent, "schema\n" + who, log->identity().name(),
+          [&] { return absl::StrCat(who, " ", cause, "."); }, consumer.last_ns, kAdvice);
+      break;
+    }
+  }
+}
+
+void Readers::examine(const Patience& patience, Findings& found) {
+  members_.examine(patience, found);
+  if (has_lost_track_) return;
+  waiting_.examine(patience, found);
+  for (const auto& entry : consumers_) {
+    const Name& name = entry.first;
+    const Consumer& consumer = entry.second;
+    examine_schemas(name, consumer, patience, found);
+    if (cluster_.kernel().now() - consumer.first_ns < patience.held_ns) continue;
+    for (const auto& [place, start] : consumer.starts) {
+      const broker::Partition* const log = leader_log(cluster_, place.first, place.second);
+      const std::string cause = log == nullptr ? "" : cause_of_silence(consumer, *log, start);
+      if (cause.empty()) continue;
+      // A group with a committed offset is older than this consumer.
+      const char* const beginner = start.commit >= 0 && !name.group.empty() ? "its consumer" : "it";
+      found.affect(
+          Trouble::Kind::silent, name.group + "\n" + name.client, log->identity().name(),
+          [&] {
+            return absl::StrCat(consumer_text(name.group, consumer.client), " has received nothing since ",
+                                beginner, " began at ",
+                                moment_text(consumer.first_ns, cluster_.kernel().epoch()), ": ", cause, ".");
+          },
+          consumer.first_ns);
+    }
+  }
+}
+
+// The readers stay, because a consumer that outlives the reset does not ask for its offsets again.
+void Readers::forget() {
+  lookups_.clear();
+  consumers_.clear();
+  members_.forget();
+  waiting_.forget();
+  has_lost_track_ = false;
+  ends_at_reset_.clear();
+  const controller::ImagePtr image = cluster_.image();
+  if (image == nullptr) return;
+  image->for_each_topic([this](const controller::TopicState& topic) {
+    for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
+      const broker::Partition* const log = leader_log(cluster_, topic, number);
+      if (log != nullptr && log->log_end_offset() > 0)
+        ends_at_reset_[subject_key(topic.name, number)] = log->log_end_offset();
+    }
+  });
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,155 @@
+#include "harness/core/timeline/request_events.h"
+
+#include "harness/core/timeline/text.h"
+#include "sim/cluster/member_connections.h"
+#include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/wire/messages/coordinator.h"
+#include "sim/kafka/wire/messages/fetch.h"
+#include "sim/kafka/wire/messages/list_offsets.h"
+#include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/trace_text.h"
+
+namespace wt::harness {
+namespace {
+
+std::string details_of(const schema::AnyMessage& body, schema::Version version) {
+  constexpr std::size_t kMost_bytes = 4096;
+  return shortened(kafka::trace_text(body.table(), body.object(), version), kMost_bytes);
+}
+
+// Java's consumer commits at each interval, whether it has moved or not.
+bool repeats_offsets(const cluster::Cluster& cluster, const kafka::OffsetCommitRequest& commit,
+                     const controller::MetadataImage* image) {
+  const auto shard = cluster::shard_with_group(cluster, commit.group_id);
+  const kafka::OffsetStore::Topics* const stored =
+      shard == nullptr ? nullptr : shard->offsets().find(commit.group_id);
+  if (stored == nullptr || image == nullptr) return false;
+  for (const auto& topic : commit.topics) {
+    const controller::TopicState* const by_id = image->topic(topic.topic_id);
+    const auto offsets = stored->find(by_id == nullptr ? topic.name : by_id->name);
+    if (offsets == stored->end()) return false;
+    for (const auto& partition : topic.partitions) {
+      const auto last = offsets->second.find(partition.partition_index);
+      if (last == offsets->second.end() || last->second.offset != partition.committed_offset) return false;
+    }
+  }
+  return true;
+}
+
+}  // namespace
+
+const controller::MetadataImage* RequestEvents::image_of(std::int32_t broker) const {
+  const broker::Broker* const server = cluster_.broker(broker);
+  return server == nullptr ? nullptr : &server->image();
+}
+
+void RequestEvents::follow_newcomers(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  constexpr std::size_t kMostNewcomers = 100;
+  auto& newcomers = history_.newcomers;
+  if (const auto* const search = body.get<kafka::FindCoordinatorRequest>()) {
+    // Only an admin client looks for several groups at once.
+    if (search->key_type != 0 || search->coordinator_keys.size() > 1 || newcomers.size() == kMostNewcomers)
+      return;
+    const std::string& group =
+        search->coordinator_keys.empty() ? search->key : search->coordinator_keys.front();
+    newcomers.try_emplace(group, TroubleHistory::Newcomer{seen.client_id, seen.time_ns});
+  } else if (body.get<kafka::FetchRequest>() != nullptr || body.get<kafka::ListOffsetsRequest>() != nullptr) {
+    std::erase_if(newcomers, [&seen](const auto& one) { return one.second.client == seen.client_id; });
+  } else {
+    newcomers.erase(seen.group);
+  }
+}
+
+void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  follow_newcomers(seen, body);
+  Waiting waiting;
+  waiting.request = describe_request(seen, body, image_of(seen.broker));
+  if (const auto* const commit = body.get<kafka::OffsetCommitRequest>())
+    waiting.request.routine = repeats_offsets(cluster_, *commit, image_of(seen.broker));
+  if (body.get<kafka::FetchRequest>() != nullptr) update_fetch_offsets(body, fetch_offsets_[seen.connection]);
+  TimelineEvent& event = waiting.event;
+  event.kind = TimelineEvent::Kind::request;
+  event.time_ns = seen.time_ns;
+  event.broker = seen.broker;
+  event.who = seen.client_id.empty() ? "(no name)" : printable(seen.client_id);
+  if (const int instance = instances_.of_request(seen, body); instance > 1)
+    event.who += " (" + std::to_string(instance) + ")";
+  event.what = printable(waiting.request.text);
+  if (in_full_) event.request = details_of(body, seen.api_version);
+  if (waiting.request.one_way) event.result = "expects no response";
+  // Only its response shows whether a routine request is worth a line of its own.
+  if (!waiting.request.routine) event.id = events_.add(event).id;
+  if (waiting.request.one_way) return;
+  // Clients come and go even if nobody reads the timeline for a week.
+  if (waiting_.size() + fetch_offsets_.size() >= next_sweep_at_) {
+    give_up_lost();
+    next_sweep_at_ = 2 * (waiting_.size() + fetch_offsets_.size()) + 1000;
+  }
+  waiting_.insert_or_assign({seen.connection, seen.correlation_id}, std::move(waiting));
+}
+
+void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  auto found = waiting_.extract({seen.connection, seen.correlation_id});
+  if (found.empty()) return;
+  instances_.on_answer(seen, body);
+  const ResponsePhrase response =
+      describe_response(body, found.mapped().request, fetch_offsets_[seen.connection], image_of(seen.broker));
+  TimelineEvent& event = found.mapped().event;
+  event.took_ns = seen.time_ns - event.time_ns;
+  if (!response.request.empty()) event.what = printable(response.request);
+  event.result = printable(response.text);
+  event.failed = response.failed;
+  event.routine = response.routine;
+  if (!seen.denials.empty()) {
+    event.result += " (" + printable(seen.denials) + ")";
+    event.failed = true;
+  }
+  if (in_full_) event.response = details_of(body, seen.api_version);
+  complete(std::move(event));
+}
+
+void RequestEvents::give_up_lost() {
+  std::erase_if(fetch_offsets_, [this](const auto& one) { return !cluster_.streams().exists(one.first); });
+  for (auto at = waiting_.begin(); at != waiting_.end();) {
+    if (cluster_.streams().exists(at->first.first)) {
+      ++at;
+      continue;
+    }
+    Waiting waiting = std::move(at->second);
+    at = waiting_.erase(at);
+    if (waiting.request.routine && !in_full_) continue;  // Every consumer that closes has a Fetch under way.
+    waiting.event.result = "no response";
+    waiting.event.failed = !waiting.request.routine;
+    waiting.event.routine = waiting.request.routine;
+    complete(std::move(waiting.event));
+  }
+}
+
+void RequestEvents::complete(TimelineEvent event) {
+  if (event.id != 0) {
+    TimelineEvent* const listed = events_.change(event.id);
+    if (listed == nullptr) return;
+    event.last_ns = listed->last_ns;
+    event.changed = listed->changed;
+    *listed = std::move(event);
+    return;
+  }
+  event.by_response = event.took_ns >= 0;
+  if (event.routine && !in_full_) return count_routine(std::move(event));
+  events_.add(std::move(event));
+}
+
+void RequestEvents::count_routine(TimelineEvent event) {
+  const bool interrupted = std::exchange(routine_since_, events_.last_notable()) != events_.last_notable();
+  if (interrupted || routine_.size() > events_.all().size()) routine_.clear();
+  std::uint64_t& id =
+      routine_[event.who + "\n" + event.what + "\n" + event.result + "\n" + std::to_string(event.broker)];
+  if (TimelineEvent* const same = events_.change(id)) {
+    ++same->times;
+    same->last_ns = listed_at(event);
+    return;
+  }
+  id = events_.add(std::move(event)).id;
+}
+
+}  // namespace wt::harness

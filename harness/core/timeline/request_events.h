@@ -1,0 +1,52 @@
+// The timeline's events about Kafka requests: one for each request, which its response completes.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "harness/core/timeline/event.h"
+#include "harness/core/timeline/instances.h"
+#include "harness/core/timeline/request_phrases.h"
+#include "harness/core/timeline/trouble_history.h"
+#include "sim/cluster/cluster.h"
+
+namespace wt::harness {
+
+class RequestEvents final : public kafka::RequestWatcher {
+ public:
+  // For `in_full` see TimelineOptions.
+  RequestEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool in_full)
+      : cluster_(cluster), events_(events), history_(history), in_full_(in_full) {}
+
+  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  // Completes the requests whose connection is gone, since they will get no response.
+  void give_up_lost();
+
+ private:
+  struct Waiting {
+    RequestPhrase request;
+    TimelineEvent event;  // It has an id if it is in the list already.
+  };
+  using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
+
+  const controller::MetadataImage* image_of(std::int32_t broker) const;
+  void follow_newcomers(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
+  void complete(TimelineEvent event);
+  void count_routine(TimelineEvent event);
+
+  cluster::Cluster& cluster_;
+  EventList& events_;
+  TroubleHistory& history_;
+  bool in_full_;
+  std::map<RequestId, Waiting> waiting_;
+  std::map<std::uint64_t, FetchOffsets> fetch_offsets_;  // by connection
+  Instances instances_;
+  std::size_t next_sweep_at_ = 1000;  // With so many waiting, the lost ones are looked for.
+  // The ids of the routine events since the event `routine_since_`, by their text.
+  std::map<std::string, std::uint64_t> routine_;
+  std::uint64_t routine_since_ = 0;
+};
+
+}  // namespace wt::harness

@@ -1,0 +1,109 @@
+// The timeline of a run: requests and their responses, control commands, faults, leader changes, and what
+// happens to groups, transactions and schemas. The live page, reports, `inspect --story`, scenario output and
+// failed tests all show this one list.
+//
+// It observes a simulation, live or replayed, and leaves no mark in it. Everything here belongs to the thread
+// that drives the simulation.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "harness/core/simulation/simulated_cluster.h"
+#include "harness/core/timeline/event.h"
+#include "harness/core/timeline/trouble.h"
+
+namespace wt::harness {
+
+struct TimelineOptions {
+  std::size_t most_events = 10'000;  // Beyond that the oldest are dropped.
+  bool requests = false;             // Lists the requests of clients from the start.
+  // Lists each routine request by itself, and keeps the fields of every request and response.
+  bool in_full = false;
+  // Leaves out topics, groups, transactions and rules that only observe. The steps of a scenario say enough
+  // about those, and fuzzing plays scenarios by the thousand.
+  bool faults_only = false;
+};
+
+class Timeline {
+ public:
+  // The cluster must outlive the timeline. This one sees the control commands by itself, and a cluster can
+  // have only one such timeline at a time.
+  explicit Timeline(SimulatedCluster& simulated, const TimelineOptions& options = {});
+  // This one must be given the commands through add_command().
+  Timeline(cluster::Cluster& cluster, const TimelineOptions& options);
+  Timeline(const Timeline&) = delete;
+  Timeline& operator=(const Timeline&) = delete;
+  ~Timeline();
+
+  // Kafka requests and Pulsar commands are listed from now on.
+  void follow_requests();
+  bool follows_requests() const noexcept { return follows_requests_; }
+  // Marks the requests whose connection is gone as having no response. Call it before reading the events.
+  void give_up_lost();
+
+  // Lists a command or query and returns the event's id, with which its outcome can be added later.
+  std::uint64_t add_command(const cluster::json::object& call);
+  void set_outcome(std::uint64_t event, std::string_view outcome, bool failed);
+  // A clock advance begins now. The timeline cannot see that by itself.
+  void add_advance(DurationNs by_ns);
+  // Whether this event tells of skipped idle time, and will grow if more is skipped before anything happens.
+  bool is_growing(const TimelineEvent& event) const noexcept {
+    return event.id == skip_event_ && event.id == events_.last_notable();
+  }
+  // The rule's events show this name instead of its number.
+  void name_rule(RuleId rule, std::string_view name);
+
+  EventList& events() noexcept { return events_; }
+  const EventList& events() const noexcept { return events_; }
+  // Whoever draws leaders looks at them again when this has grown.
+  std::uint64_t leader_changes() const noexcept;
+  // Returns the links that are blocked or clogged, as the live view lists them.
+  cluster::json::array cut_links() const;
+
+  // A timeline that does not see the commands by itself needs this call after a reset.
+  void forget_troubles();
+  // A wait for the state that this query returns has timed out, so the diagnosis explains that state too.
+  void note_failed_wait(const cluster::json::object& query);
+  // Returns what is wrong with the cluster now, and what has gone wrong since the last reset.
+  std::vector<Trouble> diagnose(const Patience& patience);
+  // The same without any limit on the number of sentences, and in no order.
+  std::vector<Trouble> all_troubles(const Patience& patience);
+  // Returns the diagnosis as the live view has it. That of a large cluster may be a few seconds old.
+  const cluster::json::array& live_diagnosis();
+
+  // What is shown below a failed test: the diagnosis, the latest events, then the state of rules, partitions,
+  // groups and subscriptions.
+  std::string failure_text();
+
+ private:
+  class Observer;
+
+  void add_skipped_time(std::int64_t skipped_ms);
+  void take_note(std::string_view note);
+  void on_execute(std::string_view request);
+  void on_executed(std::string_view response);
+
+  cluster::Cluster& cluster_;
+  SimulatedCluster* simulated_ = nullptr;
+  EventList events_;
+  std::unique_ptr<Observer> observer_;
+  std::uint64_t warning_observer_ = 0;
+  bool follows_requests_ = false;
+  // These hide a campaign's own commands: all until heal() returns, or the next one.
+  bool is_healing_ = false;
+  bool client_leaves_ = false;
+  // The command that is being executed, and its event, or 0 if it is listed only when it is rejected.
+  cluster::json::object command_;
+  std::uint64_t command_event_ = 0;
+  // The latest event for skipped idle time, and the sum that it shows.
+  std::uint64_t skip_event_ = 0;
+  DurationNs skipped_ns_ = 0;
+  // The latest live diagnosis, its time, and how often it may still be returned.
+  cluster::json::array diagnosis_;
+  TimeNs diagnosed_ns_ = 0;
+  int diagnosis_reuses_ = 0;
+};
+
+}  // namespace wt::harness

@@ -1,0 +1,200 @@
+// The functions of the public Cluster that write and read records without a client.
+#include <absl/strings/escaping.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/core/journal/json_access.h"
+#include "harness/embed/api/cluster_impl.h"
+#include "sim/cluster/commands/partition_tasks.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wavetank {
+inline namespace v1 {
+using wt::harness::json_access::bytes_at;
+using wt::harness::json_access::member;
+using wt::harness::json_access::optional_text;
+using wt::harness::json_access::text_at;
+
+namespace {
+
+namespace json = wt::cluster::json;
+
+std::optional<TopicRecord::Schema> schema_of(const json::value* found) {
+  if (found == nullptr) return std::nullopt;
+  const json::object& schema = found->as_object();
+  return TopicRecord::Schema{text_at(schema, "registry"),
+                             text_at(schema, "type"),
+                             schema.at("version").to_number<std::int64_t>(),
+                             schema.contains("id") ? schema.at("id").to_number<int>() : -1,
+                             text_at(schema, "subject"),
+                             text_at(schema, "message")};
+}
+
+TopicRecord to_record(const json::object& stored) {
+  TopicRecord record;
+  record.value = bytes_at(stored, "value");
+  record.key = bytes_at(stored, "key");
+  if (const json::value* const headers = stored.if_contains("headers")) {
+    for (const auto& header : headers->as_object())
+      record.headers[std::string(wt::cluster::view(header.key()))] = optional_text(header.value());
+    record.headers_as_read = record.headers;
+    for (const json::value& header : stored.at("header_list").as_array())
+      record.header_list.push_back({text_at(header, "name"), bytes_at(header.as_object(), "value")});
+  }
+  record.schema = schema_of(stored.if_contains("schema"));
+  record.key_schema = schema_of(stored.if_contains("key_schema"));
+  record.value_json = optional_text(member(stored, "value_json"));
+  record.key_json = optional_text(member(stored, "key_json"));
+  record.value_error = text_at(stored, "value_error");
+  record.key_error = text_at(stored, "key_error");
+  record.partition = stored.at("partition").to_number<int>();
+  record.timestamp_ms = stored.at("timestamp_ms").to_number<std::int64_t>();
+  record.offset = stored.at("offset").to_number<std::int64_t>();
+  return record;
+}
+
+// Text stays text, so that the timeline can show it.
+void set_bytes(json::object& record, const std::string& name, const std::string& bytes) {
+  if (wt::is_utf8(bytes)) {
+    record[name] = bytes;
+  } else {
+    record[name + "_base64"] = absl::Base64Escape(bytes);
+  }
+}
+
+// A record that was read has its headers twice, and a program may have changed either form before it writes.
+std::vector<TopicRecord::Header> headers_to_write(const TopicRecord& record) {
+  const auto is_as_read = [&record](const std::string& name) {
+    const auto now = record.headers.find(name);
+    const auto read = record.headers_as_read.find(name);
+    return now != record.headers.end() && read != record.headers_as_read.end() && *now == *read;
+  };
+  std::vector<TopicRecord::Header> headers;
+  for (const TopicRecord::Header& header : record.header_list) {
+    const std::string in_map = header.name + (header.value && !wt::is_utf8(*header.value) ? "_base64" : "");
+    if (!record.headers_as_read.contains(in_map) || is_as_read(in_map)) headers.push_back(header);
+  }
+  for (const auto& [name, value] : record.headers) {
+    if (!is_as_read(name)) headers.push_back({name, value});
+  }
+  return headers;
+}
+
+json::object schema_choice(const TopicRecord::Encoding& encoding) {
+  json::object out;
+  if (!encoding.subject.empty()) out["subject"] = encoding.subject;
+  if (encoding.version != -1) out["version"] = encoding.version;
+  if (!encoding.message.empty()) out["message"] = encoding.message;
+  return out;
+}
+
+// The key or the value of a record, in all forms that it may have.
+struct RecordPart {
+  const std::optional<std::string>& bytes;
+  const std::optional<std::string>& json_text;
+  const std::optional<TopicRecord::Encoding>& encoding;
+  bool was_read;
+};
+
+// A contradiction, such as an encoding for bytes, is passed on for the command to reject.
+void set_part(json::object& record, const std::string& name, const char* schema_name,
+              const RecordPart& part) {
+  if (part.json_text && (part.encoding || !part.was_read)) record[name + "_json"] = *part.json_text;
+  if (part.bytes && !(part.json_text && part.encoding)) set_bytes(record, name, *part.bytes);
+  if (part.encoding) record[schema_name] = schema_choice(*part.encoding);
+}
+
+json::object to_json(const TopicRecord& record) {
+  json::object out;
+  set_part(out, "value", "schema",
+           {record.value, record.value_json, record.encoding, record.schema.has_value()});
+  set_part(out, "key", "key_schema",
+           {record.key, record.key_json, record.key_encoding, record.key_schema.has_value()});
+  json::array headers;
+  for (const TopicRecord::Header& header : headers_to_write(record)) {
+    json::object one{{"name", header.name}};
+    if (header.value) set_bytes(one, "value", *header.value);
+    headers.emplace_back(std::move(one));
+  }
+  if (!headers.empty()) out["header_list"] = std::move(headers);
+  if (record.partition != -1) out["partition"] = record.partition;
+  if (record.timestamp_ms != -1) out["timestamp_ms"] = record.timestamp_ms;
+  return out;
+}
+
+// One command makes one batch for each partition, which must fit into the default of max.message.bytes.
+json::array next_step(const std::vector<TopicRecord>& records, std::size_t first) {
+  constexpr std::size_t kMaxStep_bytes = 1024 * 1024;
+  json::array step;
+  std::size_t size_bytes = 0;
+  for (std::size_t at = first;
+       at < records.size() && std::ssize(step) < wt::cluster::commands::kMaxRecordsAtOnce; ++at) {
+    json::object record = to_json(records[at]);
+    size_bytes += json::serialize(record).size();
+    if (size_bytes > kMaxStep_bytes && !step.empty()) break;
+    step.emplace_back(std::move(record));
+  }
+  return step;
+}
+
+}  // namespace
+
+bool detail::has_same_content(const TopicRecord& one, const TopicRecord& other) {
+  // A record that is still to be encoded has only its JSON text.
+  return one.value == other.value && (one.value || one.value_json == other.value_json) &&
+         one.key == other.key && (one.key || one.key_json == other.key_json) &&
+         headers_to_write(one) == headers_to_write(other);
+}
+
+// With delays, the leaders of a topic that was just created are still opening their logs.
+void detail::ClusterImpl::await_leaders(const std::string& topic) {
+  const auto leaders_are_open = [&topic](const View& view) {
+    for (int number = 0;; ++number) {
+      const Partition partition = view.partition(topic, number);
+      if (partition.topic_id.empty()) return true;
+      if (partition.leader >= 0 && !partition.writable) return false;
+    }
+  };
+  if (options().real_delays) (void)wait_until(leaders_are_open, std::chrono::seconds(1), false);
+}
+
+std::vector<TopicRecord> Cluster::write_all(const std::string& topic, std::vector<TopicRecord> records) {
+  const auto impl = impl_;
+  // The command takes at least one record, and the query rejects an unknown topic as it would.
+  if (records.empty()) impl->ask(json::object{{"get", "topic"}, {"topic", topic}});
+  impl->await_leaders(topic);
+  std::size_t done = 0;
+  while (done < records.size()) {
+    const json::object written =
+        impl->tell({{"do", "write_records"}, {"topic", topic}, {"records", next_step(records, done)}});
+    for (const json::value& position : written.at("records").as_array()) {
+      records.at(done).partition = position.at("partition").to_number<int>();
+      records.at(done++).offset = position.at("offset").to_number<std::int64_t>();
+    }
+  }
+  return records;
+}
+
+std::vector<TopicRecord> Cluster::records(const std::string& topic, int partition, std::int64_t from) const {
+  const auto impl = impl_;
+  impl->await_leaders(topic);
+  std::vector<TopicRecord> all;
+  std::vector<std::pair<int, std::int64_t>> unread{{partition, from}};
+  while (!unread.empty()) {
+    const auto [number, offset] = unread.back();
+    unread.pop_back();
+    const json::object page =
+        impl->tell({{"do", "read_records"}, {"topic", topic}, {"partition", number}, {"from", offset}});
+    for (const json::value& stored : page.at("records").as_array())
+      all.push_back(to_record(stored.as_object()));
+    if (!page.contains("more")) continue;
+    for (const json::value& rest : page.at("more").as_array())
+      unread.emplace_back(rest.at("partition").to_number<int>(), rest.at("offset").to_number<std::int64_t>());
+  }
+  std::ranges::stable_sort(all, {}, &TopicRecord::partition);
+  return all;
+}
+
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,40 @@
+// The timeline and the live page of a cluster that is embedded in a C++ program.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "harness/embed/http/http_server.h"
+#include "harness/embed/http/session_backend.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace detail {
+
+// Every function may be called from any thread.
+class Display {
+ public:
+  // The session must outlive the display. From now on failure_timelines() includes this cluster.
+  explicit Display(wt::harness::Session& session);
+  Display(const Display&) = delete;
+  Display& operator=(const Display&) = delete;
+  ~Display();
+
+  std::string timeline() { return backend_.story(); }
+  void announce_advance(wt::DurationNs by_ns) { backend_.announce_advance(by_ns); }
+  // Opens the port at the first call, and throws Error if it cannot.
+  std::string page_url();
+  // Takes the cluster out of failure_timelines(), before its session stops.
+  void withdraw() noexcept;
+
+ private:
+  wt::harness::Session& session_;
+  wt::harness::SessionBackend backend_;
+  std::mutex server_mutex_;
+  std::unique_ptr<wt::harness::HttpServer> server_;
+};
+
+}  // namespace detail
+}  // namespace v1
+}  // namespace wavetank

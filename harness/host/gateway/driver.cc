@@ -1,0 +1,152 @@
+#include "harness/host/gateway/driver.h"
+
+#include "harness/host/gateway/socket_settings.h"
+#include "harness/host/system/files.h"
+#include "harness/host/system/test_run.h"
+#include "harness/host/system/this_process.h"
+
+namespace wt::harness {
+
+Driver::Driver(Simulated& simulated, const DriverOptions& options, WallClock& wall, Recorder* recorder)
+    : options_(options),
+      wall_(wall),
+      kernel_(simulated.kernel()),
+      streams_(simulated.streams()),
+      runner_(simulated, static_cast<const RunnerOptions&>(options), *this, wall, recorder) {
+  runner_.set_interrupt(&stopping_);
+}
+
+Driver::~Driver() {
+  stop();
+  if (spare_descriptor_ >= 0) close_file(spare_descriptor_);  // it was never started
+}
+
+// --- life ---
+
+Status Driver::start() {
+  if (started_ || stopping_)
+    return make_status(StatusCode::kFailedPrecondition, "the driver was started before");
+  if (Status opened = poller_->open(); !opened.ok()) return opened;
+  spare_descriptor_ = open_placeholder();
+  // The lowest free number is always taken, so a high one means that few are left.
+  if (const std::optional<int> limit = options_.spare_descriptors > 0 ? descriptor_limit() : std::nullopt)
+    end_of_descriptors_ = *limit - options_.spare_descriptors;
+  if (Status started = runner_.start(); !started.ok()) return started;
+  started_ = true;
+  owner_.store(std::this_thread::get_id());
+  if (options_.drive == Drive::thread) {
+    owner_.store({});
+    thread_.emplace([this] { run_thread(); });
+  }
+  return ok_status();
+}
+
+StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const ListenerSpec& spec) {
+  const ListenerOptions socket = socket_of(options_, index);
+  StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(*poller_, index, socket.host, socket.port);
+  if (socket.may_move && (!listener.ok() || !(*listener)->listen().ok()))
+    listener = Listener::bind(*poller_, index, socket.host, 0);
+  if (!listener.ok()) return listener.status();
+  // A port that cannot be listened on is an error now, not when the broker comes up.
+  if (Status listens = (*listener)->listen(); !listens.ok()) return listens;
+  ListenerAddress address = advertised_address(socket, spec, (*listener)->port());
+  const std::lock_guard lock(addresses_mutex_);
+  addresses_.push_back(address);
+  listeners_.push_back(std::move(*listener));
+  return address;
+}
+
+bool Driver::set_listening(std::size_t index, bool listening) {
+  Listener& listener = *listeners_[index];
+  if (listening == listener.listening()) return true;
+  if (listening) return listener.listen().ok();
+  listener.stop();
+  return true;
+}
+
+void Driver::run_thread() {
+  mark_cluster_thread();
+  owner_.store(std::this_thread::get_id());
+  while (!stopping_.load(std::memory_order_relaxed)) turn(kNever_ns);
+  finish();
+}
+
+void Driver::stop() {
+  if (!started_ || in_forked_child()) return;
+  stopping_.store(true);
+  poller_->wake();
+  thread_.reset();
+  if (options_.drive == Drive::caller) finish();
+  started_ = false;
+}
+
+bool Driver::pump(DurationNs at_most_wall_ns) {
+  if (!started_ || stopping_.load() || in_turn_ || in_forked_child()) return false;
+  turn(std::max<DurationNs>(0, at_most_wall_ns));
+  return true;
+}
+
+// The end of the run, on the driver's thread.
+void Driver::finish() {
+  mailbox_.close();
+  runner_.finish();
+  if (plugin_ != nullptr) plugin_->on_finish();
+  for (auto& [id, connection] : connections_) {
+    connection->leave(*poller_);
+    connection->close();
+  }
+  connections_.clear();
+  dropped_.clear();
+  listeners_.clear();
+  if (spare_descriptor_ >= 0) close_file(std::exchange(spare_descriptor_, -1));
+}
+
+void Driver::on_finding() {
+  for (auto& [id, connection] : connections_) {
+    connection->leave(*poller_);
+    connection->close();
+  }
+  dirty_.clear();
+  touched_.clear();
+  paused_.clear();
+  hungry_.clear();
+  long_sends_.clear();
+  inputs_.clear();
+  caught_up_.clear();
+  connections_.clear();
+  stats_.queued_bytes = 0;
+}
+
+void Driver::turn(DurationNs at_most_wall_ns) {
+  in_turn_ = true;
+  ++stats_.turns;
+  const bool busy = !mailbox_.empty() || work_left() || stopping_.load();
+  const DurationNs wait_ns = runner_.prepare_sleep(busy ? 0 : at_most_wall_ns);
+  ready_ = poller_->wait(wait_ns == kNever_ns ? -1 : wait_ns);
+  // The runner reads no connection during an advance or after a finding, but a closed port must refuse then
+  // too.
+  for (const Poller::Ready& event : ready_) {
+    if (event.source->kind == PollSource::Kind::listener)
+      static_cast<Listener*>(event.source)->reset_waiting();
+  }
+  runner_.turn();
+  dropped_.clear();
+  in_turn_ = false;
+}
+
+std::vector<ListenerAddress> Driver::addresses() const {
+  const std::lock_guard lock(addresses_mutex_);
+  return addresses_;
+}
+
+DriverStats Driver::stats() {
+  const auto look = [this] {
+    DriverStats stats = stats_;
+    stats.open_connections = connections_.size();
+    return stats;
+  };
+  const StatusOr<DriverStats> stats = call(look);
+  return stats.ok() ? *stats : look();
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,32 @@
+// What the preload library of harness/frozen/skip, or the shim under `wavetank test`, offers to a cluster in
+// its process. This header is also C.
+//
+// The cluster may be of another release than the library, so a change needs a function with a new name.
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+// The library exports a function of this name without arguments. It returns a pointer to a ClockLink, or null
+// if the process is not on a shared clock.
+#define WT_CLOCK_LINK_FUNCTION "wavetank_clock_link_v1"
+// The library also exports `void NAME(const void* cluster, bool is_running)`, unless it is older than 0.4.0.
+#define WT_CLOCK_CLUSTER_FUNCTION "wavetank_clock_note_cluster_v1"
+
+// access() finds this path only under `wavetank test`. Paths serve the fixtures of every language.
+#define WT_TEST_PATH "/proc/wavetank"
+// There, access() to this path begins a case, whose timing does not depend on earlier ones. Its name may
+// follow.
+#define WT_TEST_CASE_PATH WT_TEST_PATH "/case/"
+// The timers of a thread with this name do not show that a test gets anywhere.
+#define WT_CLUSTER_THREAD "wt:cluster"
+
+struct ClockLink {
+  // How far the shared clock is ahead of the machine's.
+  int64_t (*skipped_ns)(void);
+  // Moves the shared clock, and returns by how much. That is less once the clock has reached its limit, and
+  // 0 while another cluster shares it.
+  int64_t (*move)(int64_t by_ns);
+  // While this is on, the timed waits of the calling thread take real time and cause no jump.
+  void (*set_real_time_waits)(bool on);
+};

@@ -1,0 +1,104 @@
+#include "harness/process/faults/counted.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/core/simulation/rule_request.h"
+#include "sim/cluster/commands/rule_request.h"
+#include "sim/cluster/commands/unmatchable_rules.h"
+#include "sim/faults/points.h"
+#include "sim/faults/rules.h"
+
+namespace wt::harness::faults {
+namespace {
+
+Fault counter_of(const RequestRow& request) {
+  const char* const point = request.is_pulsar ? "pulsar.command.received" : "kafka.request.received";
+  return rule_fault(point, "observe", std::string(request.name)).at(0);
+}
+
+std::uint64_t passes_of(const Passes& passes, std::string_view api) {
+  const auto found = passes.find(counter_name(counter_of(*find_request(api))));
+  return found == passes.end() ? 0 : found->second;
+}
+
+// A write is evicted or fenced only in a run that has members or transactions.
+bool can_strike(Kind kind, const RequestRow& request, const Passes& passes) {
+  if (!is_plain(kind) || (!request.kinds.has(kind) && !request.virtual_kinds.has(kind))) return false;
+  if (request.role != Role::write) return true;
+  if (kind == Kind::evict)
+    return passes_of(passes, "JoinGroup") + passes_of(passes, "ConsumerGroupHeartbeat") > 0;
+  return kind != Kind::fence || passes_of(passes, request.is_pulsar ? "END_TXN" : "EndTxn") > 0;
+}
+
+}  // namespace
+
+bool is_plain(Kind kind) {
+  return row_of(kind).subject == Subject::request && !kSignals.has(kind) && !kAtDeliveries.has(kind) &&
+         !kOutageStage.has(kind);
+}
+
+std::string counter_name(const Fault& fault) {
+  return fault.site.api.empty() ? fault.point : fault.point + " for " + fault.site.api;
+}
+
+std::vector<Fault> counters_of(const cluster::ClusterOptions& options) {
+  std::vector<Fault> counters;
+  for (const FaultPoint& point : kFaultPoints) {
+    counters.push_back(rule_fault(std::string(point.name), "observe").at(0));
+    for (const RequestRow& request : kRequests) {
+      // The faults of points cover the lookups.
+      if (request.role != Role::lookup && counter_of(request).point == point.name)
+        counters.push_back(counter_of(request));
+    }
+  }
+  // In strict mode a warning would be an error.
+  std::erase_if(counters, [&options](const Fault& counter) {
+    namespace commands = cluster::commands;
+    cluster::json::object fields = rule_request(rule_of(counter)).value();
+    fields.erase("do");
+    const FaultRule rule = commands::to_fault_rule(*commands::read<commands::RuleRequest>(fields)).value();
+    return commands::warning_about(options, rule).has_value();
+  });
+  return counters;
+}
+
+std::vector<std::uint64_t> spread(std::uint64_t last, std::uint64_t count) {
+  std::set<std::uint64_t> chosen;
+  for (std::uint64_t i = 0; i < count && last > 0; ++i)
+    chosen.insert(count == 1 ? 1 : 1 + i * (last - 1) / (count - 1));
+  return {chosen.begin(), chosen.end()};
+}
+
+std::vector<Fault> point_faults(const Passes& passes, std::uint64_t count) {
+  std::vector<Fault> faults;
+  for (const FaultPoint& point : kFaultPoints) {
+    const auto found = passes.find(std::string(point.name));
+    if (found == passes.end()) continue;
+    for (const std::string_view action : fault_actions_at(point)) {
+      if (action == "observe" || action == "crash_broker") continue;
+      const auto possible = passes.find(found->first + " " + std::string(action));
+      for (const std::uint64_t nth : spread((possible == passes.end() ? found : possible)->second, count))
+        faults.push_back(rule_fault(found->first, std::string(action)).at(nth));
+    }
+  }
+  return faults;
+}
+
+std::vector<Fault> request_faults(const Passes& passes, std::uint64_t count) {
+  std::vector<Fault> faults;
+  for (const RequestRow& request : kRequests) {
+    for (std::size_t index = 0; index < kKinds.size(); ++index) {
+      const auto kind = static_cast<Kind>(index);
+      if (!can_strike(kind, request, passes)) continue;
+      Fault fault = request_fault(kind, {std::string(request.name)});
+      // A simulated client knows the fate of each send, so a failure after the write is the telling one.
+      if (request.is_pulsar && row_of(kind).has(after_handling)) fault.point = "pulsar.command.answered";
+      for (const std::uint64_t nth : spread(passes_of(passes, request.name), count))
+        faults.push_back(fault.at(nth));
+    }
+  }
+  return faults;
+}
+
+}  // namespace wt::harness::faults

@@ -1,0 +1,134 @@
+#include "harness/process/supervisor/saved_files.h"
+
+#include <absl/strings/str_cat.h>
+#include <fcntl.h>
+#include <sys/sysmacros.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "harness/process/supervisor/problem.h"
+
+namespace wt::harness::process {
+namespace {
+
+// A program can see the time of the last access.
+std::optional<std::string> content_of_file(const std::string& path) {
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_NOATIME | O_CLOEXEC));
+  struct stat status {};
+  if (::fstat(file.get(), &status) != 0) return std::nullopt;
+  std::string content(static_cast<std::size_t>(status.st_size), '\0');
+  if (::read(file.get(), content.data(), content.size()) != status.st_size) return std::nullopt;
+  return content;
+}
+
+bool has_user_attributes(const std::string& path) {
+  std::array<char, 1024> names{};
+  const ssize_t size = ::llistxattr(path.c_str(), names.data(), names.size());
+  return size < 0 ? errno == ERANGE
+                  : std::string_view(names.data(), static_cast<std::size_t>(size)).find("user.") !=
+                        std::string_view::npos;
+}
+
+}  // namespace
+
+void HeldFiles::add(const std::vector<pid_t>& processes) {
+  for (const pid_t process : processes) {
+    std::error_code ignored;
+    for (const auto& link :
+         std::filesystem::directory_iterator(absl::StrCat("/proc/", process, "/fd"), ignored)) {
+      struct stat status {};
+      if (::stat(link.path().c_str(), &status) == 0 && S_ISREG(status.st_mode))
+        all.emplace(status.st_dev, status.st_ino);
+    }
+    std::ifstream maps(absl::StrCat("/proc/", process, "/maps"));
+    for (std::string line; std::getline(maps, line);) {
+      std::istringstream fields(line);
+      std::uint64_t begin = 0, offset = 0;
+      std::string end, access;
+      unsigned major = 0, minor = 0;
+      char colon = 0;
+      ino_t inode = 0;
+      fields >> std::hex >> begin >> end >> access >> offset >> major >> colon >> minor >> std::dec >> inode;
+      if (!access.ends_with('s') || begin == WT_TREE_ADDRESS) continue;
+      all.emplace(makedev(major, minor), inode);
+      if (access[1] == 'w') mapped.emplace(makedev(major, minor), inode);
+    }
+  }
+}
+
+std::vector<std::string> SavedFiles::paths_in(const std::string& folder) const {
+  std::vector<std::string> paths;
+  using Walk = std::filesystem::recursive_directory_iterator;
+  for (Walk walk(folder, std::filesystem::directory_options::skip_permission_denied); walk != Walk();
+       ++walk) {
+    std::string path = walk->path().string().substr(folder.size() + 1);
+    spared_.contains(path) ? walk.disable_recursion_pending() : paths.push_back(std::move(path));
+  }
+  return paths;
+}
+
+std::unique_ptr<const SavedFiles> SavedFiles::save(Workspace& workspace, const std::string& folder,
+                                                   std::set<std::string> spared, const HeldFiles& held,
+                                                   const HeldFiles& held_by_peers) {
+  constexpr std::int64_t kMostSaved_bytes = 32 << 20;
+  constexpr std::int64_t kEntry_bytes = 16 << 10;  // Restoring an entry costs as much as so many bytes.
+  std::unique_ptr<SavedFiles> saved(new SavedFiles(workspace, std::move(spared)));
+  std::int64_t size_bytes = 0;
+  std::set<HeldFiles::Inode> seen;
+  for (const std::string& name : saved->paths_in(folder)) {
+    const std::string path = absl::StrCat(folder, "/", name);
+    File& file = saved->files_[name];
+    const mode_t& mode = file.status.st_mode;
+    if (::lstat(path.c_str(), &file.status) != 0) return nullptr;
+    const HeldFiles::Inode inode(file.status.st_dev, file.status.st_ino);
+    if (!seen.insert(inode).second || has_user_attributes(path)) return nullptr;
+    size_bytes += kEntry_bytes + file.status.st_size;
+    if (size_bytes > kMostSaved_bytes ||
+        (S_ISDIR(mode) ? (mode & S_IRWXU) != S_IRWXU && ::geteuid() != 0 : !S_ISREG(mode)))
+      return nullptr;
+    if (S_ISDIR(mode)) continue;
+    std::optional<std::string> content = content_of_file(path);
+    if (held.all.contains(inode)) file.link = absl::StrCat(saved->links_.path(), "/", seen.size());
+    if (!content || (!file.link.empty() && held_by_peers.all.contains(inode))) return nullptr;
+    if (!file.link.empty() && ::link(path.c_str(), file.link.c_str()) != 0) return nullptr;
+    file.content = *std::move(content);
+  }
+  return std::ranges::includes(seen, held.mapped) ? std::move(saved) : nullptr;
+}
+
+void SavedFiles::restore(const std::string& folder) const {
+  namespace fs = std::filesystem;
+  for (const std::string& name : paths_in(folder)) {
+    const fs::path path = fs::path(folder) / name;
+    const auto file = files_.find(name);
+    if (file == files_.end() || !file->second.link.empty() ||
+        fs::is_directory(path) != S_ISDIR(file->second.status.st_mode))
+      fs::remove_all(path);
+  }
+  for (const auto& [name, file] : files_) {
+    const std::string path = absl::StrCat(folder, "/", name);
+    if (S_ISDIR(file.status.st_mode)) fs::create_directory(path);
+    if (!file.link.empty()) fs::create_hard_link(file.link, path);
+    if (S_ISDIR(file.status.st_mode) || content_of_file(path) == file.content) continue;
+    ::chmod(path.c_str(), S_IRUSR | S_IWUSR);
+    if (!(std::ofstream(path, std::ios::binary) << file.content << std::flush))
+      throw_system_problem("writing '" + path + "'", errno);
+  }
+  for (const auto& [name, file] : files_) {
+    const std::string path = absl::StrCat(folder, "/", name);
+    const std::array times = {file.status.st_atim, file.status.st_mtim};
+    if (::chown(path.c_str(), file.status.st_uid, file.status.st_gid) != 0 ||
+        ::chmod(path.c_str(), file.status.st_mode & ALLPERMS) != 0 ||
+        ::utimensat(AT_FDCWD, path.c_str(), times.data(), 0) != 0)
+      throw_system_problem("restoring '" + path + "'", errno);
+  }
+}
+
+}  // namespace wt::harness::process

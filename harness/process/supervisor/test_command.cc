@@ -1,0 +1,142 @@
+// The command of `wavetank test`. Its clusters and their links are in its own tree, so it has no effects or
+// faults.
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <sys/wait.h>
+
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+
+#include "harness/core/timeline/text.h"
+#include "harness/process/supervisor/debugger.h"
+#include "harness/process/supervisor/supervisor.h"
+
+namespace wt::harness::process {
+namespace {
+
+constexpr std::size_t kMaxTestNotes = 10;
+
+bool is_of_docker(std::int64_t port, const std::string& unix_socket, const Variables& variables) {
+  if (unix_socket.ends_with("/docker.sock") || unix_socket.ends_with("/podman.sock")) return true;
+  const auto host = variables.find("DOCKER_HOST");
+  return host != variables.end() &&
+         host->second.ends_with(unix_socket.empty() ? absl::StrCat(":", port) : unix_socket);
+}
+
+bool only_launches(const Program& program) {
+  const std::string name = std::filesystem::path(program.path).filename();
+  return name == "wavetank" || name == "ctest" || name == "timeout";
+}
+
+}  // namespace
+
+void Supervisor::send_signal(Service& service, int signal) {
+  for_instances(service, [this, signal](Instance& instance) {
+    instance.arrivals.push_back({now(), {ShimSignal{signal, signal == SIGINT ? kShimForeground : 0}}});
+  });
+}
+
+std::vector<pid_t> Supervisor::processes() const {
+  std::vector<pid_t> all;
+  for (const Instance& one : instances_) {
+    if (!one.parent) continue;
+    for (const pid_t process : real_processes(one.pid, one.parent->processes())) all.push_back(process);
+  }
+  return all;
+}
+
+bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
+  Terminal& terminal = *instance.service->spec.terminal;
+  const auto* const problem = message.as<ShimProblem>();
+  if (const auto* const print = message.as<ShimPrint>()) {
+    terminal.print(print->descriptor, message.payload);
+  } else if (const auto* const read = message.as<ShimRead>()) {
+    if (std::optional<std::string> input = terminal.read(read->is_needed != 0))
+      instance.channel.queue({ShimInput{}, *std::move(input)});
+    respond(instance);
+  } else if (const auto* const connect = message.as<ShimConnect>()) {
+    refuse_outside_connection(instance, connect->port, message.payload);
+  } else if (const auto* const halt = message.as<ShimHalt>()) {
+    on_halt(instance, *halt);
+    respond(instance);
+  } else if (const auto* const stuck = message.as<ShimStuck>()) {
+    on_stuck(instance, *stuck, message.payload);
+  } else if (problem != nullptr && problem->kind == problem_clock_kept) {
+    warn(instance, describe_problem(*problem, "").what);
+  } else {
+    // Runtimes try the absent calls in every run, and do without them.
+    return problem != nullptr && problem->kind == problem_absent_call;
+  }
+  return true;
+}
+
+void Supervisor::refuse_outside_connection(Instance& instance, std::int64_t port,
+                                           const std::string& unix_socket) {
+  if (is_of_docker(port, unix_socket, instance.service->spec.launch.variables))
+    throw Problem{"process.address", kDockerProblem};
+  if (remarks_.notes.size() < kMaxTestNotes &&
+      (!unix_socket.empty() || (instance.refused_ports.insert(port).second && has_real_listener(port)))) {
+    remarks_.notes.insert(
+        absl::StrCat(instance.service_name, " was refused at ",
+                     unix_socket.empty() ? absl::StrCat("port ", port) : printable(unix_socket),
+                     ", because it reaches only the servers that it has started itself."));
+  }
+  respond(instance, ShimConnected{0});
+}
+
+// gdb attaches at the start, so that the user can set breakpoints. Other tools only look at the failure.
+void Supervisor::on_halt(Instance& instance, const ShimHalt& halt) {
+  const std::string& command = settings_.debugger;
+  const int library = snapshots_.workspace().library();
+  if (halt.reason == halt_start) {
+    const Program& program =
+        instance.latest_program.path.empty() ? instance.program : instance.latest_program;
+    if (instance.debugged != 0 || only_launches(program)) return;
+    instance.debugged = halt.real_pid;
+    if (!is_gdb(command)) return;
+    std::fputs(
+        "wavetank: The command stands at its start. Set breakpoints and enter 'continue'. It stops again "
+        "when it "
+        "fails, and 'threads' prints all stacks.\n",
+        stderr);
+    instance.debugger = attach_debugger(halt.real_pid, program, library, command);
+  } else if (halt.real_pid == instance.debugged && instance.debugged != 0 && !instance.deadlock) {
+    if (is_gdb(command)) return stop_in_debugger(halt.real_pid);
+    run_debugger(command, instance.service_name, halt.real_pid, instance.program, library);
+  }
+}
+
+// After SIGINT, most test runners say which test was running.
+void Supervisor::on_stuck(Instance& instance, const ShimStuck& stuck, const std::string& threads) {
+  if (instance.deadlock) throw Problem(*instance.deadlock);
+  on_halt(instance, {halt_failure, instance.debugged});
+  const std::string lines = printable_lines(threads);
+  instance.deadlock = Problem{
+      kDeadlockCheck,
+      stuck.has_background == 0
+          ? "is stuck, because all its threads wait for ever:" + lines
+          : absl::StrCat(
+                "is stuck, because all its threads wait for ever. For ",
+                instance.service->spec.launch.wait_limit_s,
+                " s of virtual time (--wait-limit), only those of clusters, clients and runtimes have run:",
+                lines)};
+  instance.channel.queue({ShimSignal{SIGINT, kShimForeground}});
+  respond(instance);
+}
+
+// A test may expect a child to crash, and its own crash is in its exit code.
+void Supervisor::note_end_in_test(const Instance& instance, const ShimEnded& end,
+                                  const std::string& subject) {
+  if (end.is_first_process != 0 && instance.deadlock) throw Problem(*instance.deadlock);
+  if (end.cause == cause_unseen && WIFSIGNALED(end.status) && WTERMSIG(end.status) != SIGSEGV)
+    judge_end(end, subject, "");
+  if (end.is_first_process != 0 && !settings_.debugger.empty() && instance.debugged == 0)
+    warn(instance, "ran only shells and launchers, so --debugger had no effect.");
+  if (end.is_first_process != 0 && instance.has_sanitizer)
+    warn(instance, "has a sanitizer, which does not look for leaks in the simulation.");
+}
+
+}  // namespace wt::harness::process

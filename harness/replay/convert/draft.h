@@ -1,0 +1,111 @@
+// A transcript while the replay runs. The readers of commands and of both protocols add to it.
+#pragma once
+
+#include <memory>
+
+#include "harness/core/simulation/simulated_cluster.h"
+#include "harness/replay/convert/transcript.h"
+#include "sim/pulsar/handlers/command_watcher.h"
+
+namespace wt::harness::convert {
+
+using ActionRef = std::list<Action>::iterator;
+
+inline constexpr const char* kUnsentValue = "(never sent)";
+
+class Draft {
+ public:
+  Draft(SimulatedCluster& simulated, Transcript& transcript)
+      : simulated_(simulated), transcript_(transcript) {}
+
+  cluster::Cluster& cluster() { return simulated_.cluster(); }
+  bool is_open(ConnectionId connection) { return simulated_.streams().exists(connection); }
+  // Simulated clients are known by their commands, so their requests are ignored.
+  bool is_real(ConnectionId connection);
+  void note(const std::string& sentence) { transcript_.notes.insert(sentence); }
+  void see_http_client() { has_http_clients_ = true; }
+  void see_consumer_schema();
+  bool has_restarted() const { return !restored_ends_.empty(); }
+  // Whether the record at that offset is from before the restart of `serve --data`.
+  bool is_restored(const Place& place, std::int64_t offset);
+
+  std::size_t add_client(Client client);
+  Client& client(std::size_t index) { return transcript_.clients[index]; }
+  // A client has disconnected when all connections that it was seen on are closed.
+  void see(std::size_t client, ConnectionId connection) { connections_[client].insert(connection); }
+  bool is_connected(std::size_t client) const { return connections_.contains(client); }
+  void leave(std::size_t client);
+
+  // Adds what has happened unasked since the last action: new topics, crashes and disconnections.
+  void catch_up();
+  ActionRef add(Action action);
+  // The action has no effect until it is confirmed.
+  ActionRef begin(Action action, ConnectionId connection);
+  void confirm(ActionRef action);
+  // `error` is empty if a client retries by itself.
+  void refuse(ActionRef action, const std::string& error);
+
+  // Adds an operation that the client has given up, because the broker has refused its preparation.
+  void add_refused(Action action, const std::string& error);
+
+  // A real client's REST request becomes this command. Topics that appear before its end are its work.
+  void begin_request(json::object call, ConnectionId connection);
+  // Returns nothing if the connection has no such request.
+  std::optional<ActionRef> end_request(ConnectionId connection);
+
+  void on_restored(const Place& place, std::int64_t end_offset);
+  void on_call(std::string_view request);
+  void on_response(std::string_view response);
+  void on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
+  // Takes the responses that pending commands have got, which came at that time.
+  void collect_responses(TimeNs time_ns);
+  // Decides by the stored records which of the unanswered sends had an effect.
+  void finish();
+
+ private:
+  struct Open {
+    ActionRef action;
+    ConnectionId connection = 0;
+    bool is_held = false;
+    std::map<RuleId, std::uint64_t> passes{};  // Those of each rule before the action.
+  };
+  ActionRef append(Action action);
+  void close(ActionRef action);
+  Detail add_detail(const std::string& subject);
+  void keep_hold(RuleId rule, const std::string& point);
+  void add_topics();
+  void add_crashes();
+  bool changes_nothing(const json::object& call);
+  void take_response(ActionRef command, const json::object& response);
+  void settle_sends();
+
+  SimulatedCluster& simulated_;
+  Transcript& transcript_;
+  std::map<ConnectionId, bool> is_real_;
+  std::map<std::size_t, std::set<ConnectionId>> connections_;
+  std::vector<Open> open_;
+  std::optional<ActionRef> last_closed_;
+  // The latest action, if the cluster may work on after its response: on a transaction's markers, or on the
+  // recovery of a failed append.
+  std::optional<Open> unfinished_;
+  std::optional<ActionRef> executing_;
+  std::map<std::uint64_t, ActionRef> pending_;  // By operation.
+  std::map<ConnectionId, ActionRef> requests_;
+  std::map<RuleId, ActionRef> rules_;
+  std::optional<Detail> crash_;     // The latest hit of a rule that kills a process.
+  std::map<RuleId, Detail> holds_;  // The rules that have held a step of the cluster.
+  std::map<std::pair<Uuid, std::int32_t>, std::int64_t> restored_ends_;
+  std::set<std::string> commands_;
+  controller::ImagePtr image_;
+  std::set<std::string> topics_;
+  std::set<std::int32_t> dead_brokers_;
+  bool has_http_clients_ = false;  // They can create topics through Pulsar's admin API.
+};
+
+std::unique_ptr<kafka::RequestWatcher> watch_kafka_clients(Draft& draft);
+std::unique_ptr<pulsar::CommandWatcher> watch_pulsar_clients(Draft& draft);
+
+// Reads the list `records` of a command or a response.
+Records records_in(const json::object& from, const std::string& topic);
+
+}  // namespace wt::harness::convert

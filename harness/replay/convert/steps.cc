@@ -1,0 +1,533 @@
+// Writes the actions of a transcript as steps, and its final state as expectations.
+#include <absl/strings/ascii.h>
+#include <absl/strings/escaping.h>
+
+#include <algorithm>
+
+#include "harness/replay/convert/conversion.h"
+#include "harness/replay/convert/schema_fit.h"
+#include "harness/replay/scenario/schema.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wt::harness::convert {
+namespace {
+
+using scenario::Step;
+
+constexpr std::int64_t kRebalance_ms = 120'000;  // It outlasts the session of a dead member.
+constexpr std::int64_t kFinalState_ms = 10'000;
+constexpr std::size_t kLongestClientName = 40;
+
+void put_bytes(json::object& to, const std::string& name, const std::optional<std::string>& bytes) {
+  if (!bytes) return;
+  const bool is_text = is_utf8(*bytes);
+  to[is_text ? name : name + "_base64"] = is_text ? *bytes : absl::Base64Escape(*bytes);
+}
+
+void put_place(json::object& to, const Place& place) {
+  to["topic"] = place.first;
+  if (place.second != 0) to["partition"] = place.second;
+}
+
+// A send would replace a `%` in plain text with a number.
+void put_values(json::object& to, const Records& records, const std::optional<std::string>& key) {
+  const auto is_plain = [](const Record& record) {
+    return !record.value || (is_utf8(*record.value) && record.value->find('%') == std::string::npos);
+  };
+  const bool encodes = !is_utf8(key.value_or("")) || !std::ranges::all_of(records, is_plain);
+  const auto written = [encodes](const std::string& bytes) {
+    return encodes ? absl::Base64Escape(bytes) : bytes;
+  };
+  to.erase("base64");
+  if (encodes) to["base64"] = true;
+  if (key) to["key"] = written(*key);
+  json::array& values = to["value"].emplace_array();
+  for (const Record& record : records) values.emplace_back(written(record.value.value_or("")));
+}
+
+void put_headers(json::object& to, const Record& record) {
+  json::array& list = to["header_list"].emplace_array();
+  for (const auto& [name, value] : record.headers)
+    put_bytes(list.emplace_back(json::object{{"name", name}}).as_object(), "value", value);
+}
+
+json::object expected_values(const Records& records) {
+  json::array list;
+  for (const Record& record : records)
+    put_bytes(list.emplace_back(json::object()).as_object(), "value", record.value);
+  return {{"records", std::move(list)}};
+}
+
+void erase_default_counts(json::object& call) {
+  for (const char* field : {"partitions", "replication_factor"}) {
+    if (number_at(call, field) == -1) call.erase(field);
+  }
+}
+
+class StepWriter {
+ public:
+  StepWriter(const Transcript& transcript, const std::set<Detail>& left_out, Timing timing)
+      : transcript_(transcript), timing_(timing), out_{.notes = transcript.notes, .left_out = left_out} {
+    out_.scenario.cluster = transcript.cluster;
+    for (const Action& action : transcript.actions) {
+      if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit)
+        places_[*action.client].insert(action.place);
+      if (text_at(action.call, "do") == "add_client") names_.insert(text_at(action.call, "name"));
+      if (text_at(action.call, "do") == "pulsar_admin_request") is_administered_ = true;
+      if (action.kind == Action::Kind::send && action.records.size() > 1) batched_.insert(action.place.first);
+    }
+    std::map<std::size_t, bool> sends_later;
+    for (auto at = transcript.actions.rbegin(); at != transcript.actions.rend(); ++at) {
+      if (at->kind == Action::Kind::send_offset) {
+        if (sends_later[*at->client]) leading_offsets_.insert(&*at);
+      } else if (at->client) {
+        sends_later[*at->client] = at->kind == Action::Kind::send;
+      }
+    }
+    for (const Detail detail : left_out) {
+      if (!transcript.details[detail].empty()) out_.notes.insert(transcript.details[detail]);
+    }
+  }
+
+  Conversion write() {
+    for (const Action& action : transcript_.actions) {
+      if (action.unless && action.client) await_retry(action);
+      if ((action.needs && !has(*action.needs)) ||
+          (action.unless && (has(*action.unless) || has(kOriginalRules))))
+        continue;
+      now_ns_ = action.begin_ns;
+      const std::size_t before = steps().size();
+      write(action);
+      if (steps().size() == before) continue;
+      const bool is_held = action.held_by && has(*action.held_by);
+      if (is_held) run_in_background(steps().back());
+      if (is_held && action.is_retried) await_hold(action, before);
+      written_ns_ = std::max(now_ns_, is_held ? 0 : action.end_ns);
+    }
+    now_ns_ = transcript_.end_ns;
+    // The markers of the last transaction may still be on their way.
+    if (transcript_.has_real_clients && transcript_.cluster.contains("real_delays") && written_ns_)
+      now_ns_ = std::max(now_ns_, *written_ns_ + kSecond_ns);
+    wait();
+    if (timing_ == Timing::exact) {
+      for (const Action& action : transcript_.last_disconnections) write(action);
+    }
+    expect_final_state();
+    for (Step& step : steps()) fit_to_schema(step.call, *scenario::message_type("Step"), out_.notes);
+    return std::move(out_);
+  }
+
+ private:
+  struct Actor {
+    std::string name;
+    std::string transaction;  // The open one.
+    std::map<Place, std::int64_t> positions;
+    std::map<std::pair<std::string, Place>, std::int64_t> offsets;  // Those of the open transaction.
+    bool is_paused = false;
+    bool has_polled = false;  // Since its last commit.
+  };
+  using ActorId = std::pair<std::size_t, Place>;
+
+  std::vector<Step>& steps() { return out_.scenario.steps; }
+  bool has(Detail detail) const { return !out_.left_out.contains(detail); }
+  const Client& client_of(const Action& action) const { return transcript_.clients[*action.client]; }
+  bool is_assigned(const Action& action) const {
+    const Client& client = client_of(action);
+    return client.kind == "kafka_consumer" && !(client.options.contains("topics") && has(kMembership));
+  }
+  // A simulated consumer polls and commits all its partitions at once, so outside a group each has its own.
+  ActorId id_of(const Action& action) const {
+    return {*action.client, is_assigned(action) ? action.place : Place()};
+  }
+
+  // Short pauses of real clients are noise, unless the cluster is busy with a command.
+  void wait() {
+    const DurationNs gap_ns = now_ns_ - written_ns_.value_or(now_ns_);
+    written_ns_ = std::max(now_ns_, written_ns_.value_or(0));
+    const bool is_exact =
+        std::exchange(is_cluster_busy_, false) || !transcript_.has_real_clients || timing_ == Timing::exact;
+    if (gap_ns >= (is_exact ? kMillisecond_ns : kSecond_ns))
+      steps().emplace_back().call = {{"do", "advance"}, {"ms", to_ms(gap_ns)}};
+  }
+  Step& add(json::object call, const std::string& error = "") {
+    wait();
+    Step& step = steps().emplace_back();
+    step.call = std::move(call);
+    if (!error.empty()) step.expect = json::object{{"error", error}};
+    return step;
+  }
+  Step& tell(const Actor& actor, const std::string& word, json::object call = {},
+             const std::string& error = "") {
+    call["do"] = word;
+    call["client"] = actor.name;
+    return add(std::move(call), error);
+  }
+  void run_in_background(Step& step) {
+    step.name = "step " + std::to_string(steps().size());
+    step.background = step.may_fail = true;
+    step.expect.reset();
+  }
+  // What overtakes a request must wait until the rule holds that. Its steps begin at `first`.
+  void await_hold(const Action& action, std::size_t first) {
+    for (std::size_t i = first; i + 1 < steps().size(); ++i) {
+      if (steps()[i].word() != "send") continue;
+      run_in_background(steps()[i]);
+      steps()[i].name = "step " + std::to_string(i + 1);
+    }
+    held_steps_[*action.client] = steps().back().name;
+    const auto rule = unawaited_holds_.extract(*action.held_by);
+    if (rule.empty()) return;
+    Step& step = add({{"get", "rule"}, {"rule", rule.mapped()}});
+    step.expect = json::object{{"holding", 1}};
+    step.within_ms = kFinalState_ms;
+  }
+  void await_retry(const Action& retry) {
+    const auto held = held_steps_.extract(*retry.client);
+    if (held.empty()) return;
+    now_ns_ = retry.begin_ns;
+    add({{"get", "operation"}, {"id", held.mapped()}});
+  }
+  void relax(Step& step) {
+    if (has(kResults)) return;
+    step.expect.reset();
+    step.may_fail = true;
+  }
+
+  std::string new_name(const Client& client) {
+    std::string stem = client.name.substr(0, kLongestClientName);
+    std::erase_if(stem, [](char letter) { return !absl::ascii_isgraph(static_cast<unsigned char>(letter)); });
+    // One client id often stands for a producer and a consumer.
+    const auto is_namesake = [&client](const Client& other) {
+      return other.name == client.name && other.kind != client.kind;
+    };
+    const std::string role = client.kind.substr(client.kind.rfind('_') + 1);
+    if (stem.empty() || stem == "rdkafka") {
+      stem = role;
+    } else if (std::ranges::any_of(transcript_.clients, is_namesake)) {
+      stem += "-" + role;
+    }
+    std::string name = stem;
+    for (int number = 2; !names_.insert(name).second; ++number) name = stem + "-" + std::to_string(number);
+    return name;
+  }
+  // Starts or resumes the client, and begins the transaction of the action.
+  Actor& actor_for(const Action& action) {
+    Actor& actor = actors_[id_of(action)];
+    if (actor.name.empty()) {
+      Client client = client_of(action);
+      for (const char* option : {"topics", "protocol", "instance_id", "session_timeout_ms"}) {
+        if (is_assigned(action)) client.options.erase(option);
+      }
+      if (client.kind == "pulsar_consumer" && action.error.empty() && transcript_.consumer_schemas &&
+          !has(*transcript_.consumer_schemas))
+        client.options.erase("schema");
+      actor.name = new_name(client);
+      add({{"do", "add_client"}, {"name", actor.name}, {client.kind, client.options}});
+    }
+    if (std::exchange(actor.is_paused, false)) tell(actor, "resume_client");
+    if (!action.transaction.empty() && actor.transaction != action.transaction) {
+      if (!actor.transaction.empty()) tell(actor, "abort_transaction").may_fail = true;
+      tell(actor, "begin_transaction");
+      actor.transaction = action.transaction;
+    }
+    return actor;
+  }
+
+  void write(const Action& action) {
+    switch (action.kind) {
+      case Action::Kind::command:
+        return write_command(action);
+      case Action::Kind::hit:
+        if (!has(kOriginalRules)) rules_.insert(add(action.call).name);
+        return;
+      case Action::Kind::start:
+        return write_start(action);
+      case Action::Kind::heartbeat:
+        return write_heartbeat(action);
+      case Action::Kind::send:
+        return write_sends(action);
+      case Action::Kind::poll:
+        return write_poll(action);
+      case Action::Kind::commit:
+      case Action::Kind::send_offset:
+        return write_commit(action);
+      case Action::Kind::acknowledge: {
+        json::object call = action.call;
+        put_values(call, action.records, std::nullopt);
+        return relax(tell(actor_for(action), text_at(call, "do"), call, action.error));
+      }
+      case Action::Kind::end_transaction:
+        return write_end_of_transaction(action);
+      default:
+        return write_departure(action);
+    }
+  }
+
+  bool has_running_predecessor(const Action& action) const {
+    const json::object& options = client_of(action).options;
+    return options.contains("instance_id") && std::ranges::any_of(actors_, [&](const auto& one) {
+             const json::object& other = transcript_.clients[one.first.first].options;
+             return one.first.first != *action.client && !one.second.is_paused &&
+                    text_at(other, "group") == text_at(options, "group") &&
+                    text_at(other, "instance_id") == text_at(options, "instance_id");
+           });
+  }
+  void write_start(const Action& action) {
+    if (is_assigned(action)) return;
+    // Simulated members join in the background, and of two with one instance id the later one wins.
+    if (has_running_predecessor(action)) {
+      Step& joined = add({{"get", "group"}, {"group", text_at(client_of(action).options, "group")}});
+      joined.expect = json::object{{"state", "Stable"}};
+      joined.within_ms = kRebalance_ms;
+    }
+    actor_for(action);
+    if (!action.error.empty()) {
+      steps().back().expect = json::object{{"error", action.error}};
+      actors_.erase(id_of(action));
+    }
+  }
+  // A simulated member learns from its next heartbeat that it is fenced, and fails the poll that waits.
+  void write_heartbeat(const Action& action) {
+    if (!is_assigned(action))
+      tell(actor_for(action), "poll", {{"count", 1}, {"wait_ms", kFinalState_ms}}, action.error);
+  }
+
+  void write_command(const Action& action) {
+    json::object call = action.call;
+    const std::string word = text_at(call, "do");
+    if (scenario::message_type("Step")->FindFieldByName(word) == nullptr) {
+      out_.notes.insert("A scenario has no step " + word + ".");
+      return;
+    }
+    if (action.client) call["client"] = actor_for(action).name;
+    const std::string rule = "rule " + std::to_string(number_at(call, "rule"));
+    if (word == "add_rule" && (has(kOriginalRules) || action.adds_hold)) rules_.insert(rule);
+    if (action.adds_hold) unawaited_holds_[*action.needs] = rule;
+    // Simulated clients have other names.
+    if (action.adds_hold && transcript_.has_real_clients) call.erase("client_id");
+    if (word.ends_with("_rule") && !rules_.contains(rule)) return;
+    if (word == "remove_rules" && std::exchange(rules_, {}).empty()) return;
+    if (call.contains("rule")) call["rule"] = rule;
+    if (word == "send" && json_access::flag_at(call, "base64") && !action.records.empty())
+      put_values(call, action.records, action.records.front().key);
+    erase_default_counts(call);
+    Step& step = add(std::move(call), action.error);
+    if (word == "add_rule") step.name = rule;
+    if (word == "poll" && action.error.empty()) step.expect = expected_values(action.records);
+    if (action.http_status != 0) step.expect = json::object{{"status", action.http_status}};
+    if (is_rest_request(word) && !step.expect) step.may_fail = true;
+    if (step.call.contains("client") || word == "add_client" || step.expect) relax(step);
+    is_cluster_busy_ = word != "create_topic" && word != "write_records" && !is_rest_request(word);
+    if (action.is_background) run_in_background(step);
+  }
+
+  // Key_Shared may route a batch by its first key, so the parts of a split one would reach other consumers.
+  bool must_stay_whole(const Action& send) const {
+    const auto has_other_key = [&send](const Record& one) { return one.key != send.records.front().key; };
+    const auto shares_keys = [&send](const Client& one) {
+      return text_at(one.options, "type") == "Key_Shared" &&
+             text_at(one.options, "topic") == send.place.first;
+    };
+    return client_of(send).kind == "kafka_producer" && send.error.empty() && send.transaction.empty() &&
+           std::ranges::any_of(send.records, has_other_key) &&
+           std::ranges::any_of(transcript_.clients, shares_keys);
+  }
+  void write_without_client(const Place& place, const Records& records) {
+    json::array list;
+    for (const Record& record : records) {
+      json::object& fields = list.emplace_back(json::object{{"partition", place.second}}).as_object();
+      put_bytes(fields, "key", record.key);
+      put_bytes(fields, "value", record.value);
+      put_headers(fields, record);
+    }
+    add({{"do", "write_records"}, {"topic", place.first}, {"records", std::move(list)}});
+  }
+
+  // The records of one step share their key and their headers.
+  void write_sends(const Action& action) {
+    if (must_stay_whole(action)) return write_without_client(action.place, action.records);
+    for (auto first = action.records.begin(); first != action.records.end();) {
+      if (!first->value) {
+        out_.notes.insert("Tombstones are written by `write_records`, outside any transaction.");
+        if (action.error.empty()) write_without_client(action.place, {*first});
+        ++first;
+        continue;
+      }
+      const auto end = std::find_if(first, action.records.end(), [&first](const Record& record) {
+        return !record.value || record.key != first->key || record.headers != first->headers;
+      });
+      json::object call;
+      put_headers(call, *first);
+      put_place(call, action.place);
+      put_values(call, Records(first, end), first->key);
+      tell(actor_for(action), "send", std::move(call), action.error);
+      if (!action.error.empty()) return;
+      first = end;
+    }
+  }
+
+  void seek(Actor& actor, const Place& place, std::int64_t offset) {
+    const auto known = actor.positions.find(place);
+    if (known != actor.positions.end() && known->second == offset && has(kResults)) return;
+    json::object call{{"offset", offset}};
+    put_place(call, place);
+    tell(actor, "seek", std::move(call));
+    actor.positions[place] = offset;
+  }
+  void write_poll(const Action& action) {
+    Actor& actor = actor_for(action);
+    json::object call;
+    if (client_of(action).kind == "kafka_consumer") {
+      // A member begins at its group's offset.
+      if (is_assigned(action) || actor.positions.contains(action.place)) {
+        seek(actor, action.place, action.records.front().offset);
+      } else if (deserted_groups_.erase(text_at(client_of(action).options, "group")) > 0) {
+        call["wait_ms"] = kRebalance_ms;
+      }
+      actor.positions[action.place] = action.records.back().offset + 1;
+    }
+    actor.has_polled = true;
+    if (has(kResults)) call["count"] = action.records.size();
+    Step& step = tell(actor, "poll", std::move(call));
+    // No order holds between partitions.
+    const bool is_ordered = is_assigned(action) || places_[*action.client].size() == 1;
+    step.expect =
+        is_ordered ? expected_values(action.records) : json::object{{"count", action.records.size()}};
+    relax(step);
+  }
+  void write_commit(const Action& action) {
+    const std::pair key(text_at(action.call, "group"), action.place);
+    const auto known = actors_.find(id_of(action));
+    const bool is_idle =
+        known == actors_.end() || (!known->second.has_polled && known->second.transaction.empty());
+    // A commit that only repeats the last one is noise.
+    if (is_idle && !leading_offsets_.contains(&action) && committed_.contains(key) &&
+        committed_[key] == action.offset)
+      return;
+    Actor& actor = actor_for(action);
+    if (action.kind == Action::Kind::commit) {
+      // A member that has been thrown out must commit before its next heartbeat tells it so.
+      if (action.error.empty() || !actor.has_polled) seek(actor, action.place, action.offset);
+      tell(actor, "commit", {}, action.error);
+      actor.has_polled = false;
+      if (action.error.empty()) committed_[key] = action.offset;
+      return;
+    }
+    json::object call{{"group", key.first}, {"offset", action.offset}};
+    put_place(call, action.place);
+    tell(actor, "send_offset", std::move(call), action.error);
+    if (action.error.empty()) actor.offsets[key] = action.offset;
+  }
+  void write_end_of_transaction(const Action& action) {
+    const auto known = actors_.find(id_of(action));
+    if (known == actors_.end() || known->second.transaction != action.transaction) return;
+    const std::string word = text_at(action.call, "do");
+    tell(known->second, word, {}, action.error);
+    if (!action.error.empty() && client_of(action).kind == "kafka_producer") return;
+    known->second.transaction.clear();
+    for (const auto& [key, offset] : std::exchange(known->second.offsets, {})) {
+      if (word == "commit_transaction") committed_[key] = offset;
+    }
+  }
+  // Exclusive producers, the check of a schema and the admin API all notice a producer that has stayed.
+  bool are_producers_noticed() const {
+    return is_administered_ || std::ranges::any_of(transcript_.clients, [](const Client& one) {
+             return one.options.contains("access_mode") || one.options.contains("schema");
+           });
+  }
+  void write_departure(const Action& action) {
+    const Client& client = client_of(action);
+    const std::string group = text_at(client.options, "group");
+    for (auto at = actors_.lower_bound({*action.client, {}});
+         at != actors_.end() && at->first.first == *action.client;) {
+      Actor& actor = at->second;
+      if (action.kind == Action::Kind::expire) {
+        if (!std::exchange(actor.is_paused, true)) {
+          tell(actor, "pause_client");
+          if (!is_assigned(action)) add({{"do", "expire_member"}, {"group", group}, {"member", actor.name}});
+        }
+        actor.positions.clear();
+        ++at;
+        continue;
+      }
+      // Nobody else notices the end of a client that holds nothing.
+      const bool holds = !group.empty() || !actor.transaction.empty() || client.kind == "pulsar_consumer" ||
+                         (client.kind == "pulsar_producer" && are_producers_noticed());
+      if (action.kind == Action::Kind::leave) {
+        if (holds && !is_assigned(action) && !actor.is_paused) tell(actor, "leave");
+      } else if (holds) {
+        tell(actor, "remove_client");
+        deserted_groups_.insert(group);
+      }
+      at = actors_.erase(at);
+    }
+  }
+
+  void expect_state(json::object question, json::object expected) {
+    Step& step = add(std::move(question));
+    step.expect = std::move(expected);
+    if (transcript_.details.size() > kResults + 1)
+      step.within_ms = kFinalState_ms;  // A fault may still be felt.
+  }
+  void expect_final_state() {
+    for (const auto& [group, offsets] : transcript_.offsets) {
+      json::array list;
+      for (const auto& [place, offset] : offsets)
+        put_place(list.emplace_back(json::object{{"offset", offset}}).as_object(), place);
+      expect_state({{"get", "group"}, {"group", group}}, {{"offsets", std::move(list)}});
+    }
+    for (const auto& [name, backlog] : transcript_.backlogs) {
+      if (backlog == 0 || !batched_.contains(name.first)) {
+        expect_state({{"get", "subscription"}, {"topic", name.first}, {"subscription", name.second}},
+                     {{"backlog", backlog}});
+      } else {
+        out_.notes.insert("The backlog of " + name.second +
+                          " is not expected, because it depends on batching.");
+      }
+    }
+    for (const auto& [topic, all] : transcript_.logs) {
+      Records records;
+      std::map<Place, std::int64_t> counts;
+      std::ranges::copy_if(all, std::back_inserter(records), [&counts](const Record& one) {
+        return ++counts[one.place] <= kMostExpectedRecords;
+      });
+      if (records.size() < all.size())
+        out_.notes.insert("Only the first page of `read_records` is expected of the topic " + topic + ".");
+      json::object expected = expected_values(records);
+      const bool is_spread =
+          std::ranges::any_of(records, [](const Record& one) { return one.place.second != 0; });
+      for (std::size_t i = 0; i < records.size(); ++i) {
+        json::object& record = expected.at("records").as_array()[i].as_object();
+        put_bytes(record, "key", records[i].key);
+        if (is_spread) record["partition"] = records[i].place.second;
+      }
+      add({{"do", "read_records"}, {"topic", topic}}).expect = std::move(expected);
+    }
+  }
+
+  const Transcript& transcript_;
+  Timing timing_;
+  Conversion out_;
+  TimeNs now_ns_ = 0;
+  std::optional<TimeNs> written_ns_;  // The steps so far reach this time of the recording.
+  bool is_cluster_busy_ = false;
+  bool is_administered_ = false;
+  std::map<ActorId, Actor> actors_;
+  std::map<std::size_t, std::set<Place>> places_;  // What each consumer ever reads or commits.
+  std::map<std::pair<std::string, Place>, std::int64_t> committed_;
+  std::set<const Action*> leading_offsets_;  // Records follow them in their transaction.
+  std::set<std::string> names_;
+  std::set<std::string> rules_;
+  std::map<Detail, std::string> unawaited_holds_;  // The names of their rules.
+  std::map<std::size_t, std::string> held_steps_;  // By client.
+  std::set<std::string> batched_;                  // The topics that have got batches of several records.
+  std::set<std::string> deserted_groups_;          // A member has died without leaving.
+};
+
+}  // namespace
+
+Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& left_out, Timing timing) {
+  return StepWriter(transcript, left_out, timing).write();
+}
+
+}  // namespace wt::harness::convert

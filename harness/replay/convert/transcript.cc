@@ -1,0 +1,248 @@
+#include "harness/replay/convert/transcript.h"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+
+#include "harness/core/simulation/replay_session.h"
+#include "harness/core/timeline/mismatches.h"
+#include "harness/host/config/named_options.h"
+#include "harness/replay/convert/draft.h"
+#include "harness/replay/convert/http_clients.h"
+#include "harness/replay/convert/run_troubles.h"
+#include "harness/replay/scenario/scenario.h"
+#include "harness/replay/scenario/schema.h"
+#include "sim/cluster/option_table.h"
+#include "sim/cluster/subscriptions.h"
+#include "sim/controller/names.h"
+
+namespace wt::harness::convert {
+namespace {
+
+class DraftObserver final : public TraceObserver {
+ public:
+  DraftObserver(Draft& draft, HttpClients& http_clients) : draft_(draft), http_clients_(http_clients) {}
+  void on_text(std::uint64_t /*hash*/, std::string_view text) override { last_text_ = text; }
+  void on_record(const TraceRecord& record) override {
+    draft_.collect_responses(last_ns_);
+    last_ns_ = record.time_ns;
+    http_clients_.on_record(record);
+    if (record.label->hash == ("load.restored"_label).hash())
+      draft_.on_restored({last_text_, static_cast<std::int32_t>(record.b)},
+                         static_cast<std::int64_t>(record.c));
+    if (record.label->name == std::string_view("fault.hit"))
+      draft_.on_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
+  }
+
+ private:
+  Draft& draft_;
+  HttpClients& http_clients_;
+  TimeNs last_ns_ = 0;
+  std::string last_text_;
+};
+
+// The addresses of plaintext listeners mean nothing to simulated clients.
+bool has_only_plain_listeners(const json::object& security_configs) {
+  return std::ranges::all_of(security_configs, [&security_configs](const auto& config) {
+    const std::string key(cluster::key_of(config));
+    const std::string value = absl::AsciiStrToUpper(text_at(security_configs, key));
+    return (key == "listeners" || key == "advertised.listeners" || key == "listener.security.protocol.map") &&
+           !absl::StrContains(value, "SSL") && !absl::StrContains(value, "SASL");
+  });
+}
+
+// Only what differs from the defaults of a scenario is written.
+void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
+  if (!options.link_latency.is_zero()) out.cluster["real_delays"] = true;
+  const json::object usual = cluster::parse_answer(cluster::to_json(*scenario::options_of(out.cluster)));
+  // Timestamps in commands and requests, and so retention, count from the date.
+  if (const std::string date = date_text(options.epoch_ns);
+      options.epoch_ns != kDefaultEpoch_ns && parse_date(date).ok())
+    out.cluster["date"] = date;
+  const std::set<std::string> implied = {"epoch_ns",   "pulsar",   "registry",
+                                         "cluster_id", "warnings", "static_configs"};
+  const json::object recorded = cluster::parse_answer(cluster::to_json(options));
+  json::object configs = recorded.at("static_configs").as_object();
+  std::vector<std::string> missing;
+  for (const auto& option : recorded) {
+    const std::string name(cluster::key_of(option));
+    if (implied.contains(name) || option.value() == member(usual, name)) continue;
+    const auto row = std::ranges::find(cluster::option_rows(), name, &cluster::OptionRow::name);
+    if (name == "seed") {
+      out.cluster[name] = options.seed;
+    } else if (name == "schema_compatibility_strategy") {
+      configs["schemaCompatibilityStrategy"] = option.value();
+    } else if (name == "group_configs") {
+      for (const auto& [key, value] : options.group_configs) {
+        if (member(usual.at(name), key) != value) configs[key] = std::to_string(value);
+      }
+    } else if (scenario::message_type("Cluster")->FindFieldByName(name) != nullptr) {
+      out.cluster[name] = option.value();
+    } else if (row != cluster::option_rows().end()) {
+      configs[cluster::json_view(row->config.empty() ? row->name : row->config)] =
+          row->is_truth ? json::serialize(option.value()) : std::to_string(row->get(options) / row->unit);
+    } else if (name != "security_configs" || !has_only_plain_listeners(option.value().as_object())) {
+      missing.push_back(name);
+    }
+  }
+  if (!configs.empty()) out.cluster["broker_configs"] = std::move(configs);
+  if (!missing.empty())
+    out.notes.insert("A scenario cannot set these options of the cluster: " + absl::StrJoin(missing, ", ") +
+                     ".");
+}
+
+json::object read_page(SimulatedCluster& simulated, const json::object& call) {
+  json::object response = cluster::parse_answer(simulated.execute(json::serialize(call)));
+  if (!response.contains("pending")) return response;
+  const auto operation = number_at<std::uint64_t>(response, "pending");
+  simulated.kernel().run_until_condition([&] { return simulated.answered(operation); },
+                                         simulated.kernel().now() + kMinute_ns);
+  return cluster::parse_answer(
+      simulated.query(json::serialize(json::object{{"get", "operation"}, {"id", operation}})));
+}
+
+// Returns the records by partition and offset, or nothing if the topic cannot be read.
+std::optional<Records> read_all_pages(SimulatedCluster& simulated, const json::object& call) {
+  Records records;
+  for (std::vector<json::object> calls = {call}; !calls.empty();) {
+    const json::object page = read_page(simulated, calls.back());
+    calls.pop_back();
+    if (!page.contains("records")) return std::nullopt;
+    for (Record& record : records_in(page, text_at(call, "topic"))) records.push_back(std::move(record));
+    for (const json::value& rest : items(member(page, "more"))) {
+      json::object& next = calls.emplace_back(call);
+      next["partition"] = number_at(rest, "partition");
+      next["from"] = number_at(rest, "offset");
+    }
+  }
+  std::ranges::stable_sort(records, {}, &Record::place);
+  return records;
+}
+
+void read_final_topic(SimulatedCluster& simulated, const std::string& topic, Transcript& out) {
+  json::object call{{"do", "read_records"}, {"topic", topic}, {"decode", false}};
+  std::optional<Records> committed = read_all_pages(simulated, call);
+  if (!committed) {
+    out.notes.insert("The topic " + topic + " cannot be read at the end, so nothing is expected of it.");
+    return;
+  }
+  out.logs[topic] = *std::move(committed);
+  call["uncommitted"] = true;
+  for (Record& record : read_all_pages(simulated, call).value_or(Records()))
+    out.stored.push_back(std::move(record));
+  const auto subscriptions = cluster::subscriptions_of(simulated.cluster(), topic);
+  if (!subscriptions) return;
+  for (const cluster::SubscriptionView& view : cluster::taken_together(*subscriptions)) {
+    if (view.durable) out.backlogs[{topic, view.name}] = view.backlog;
+  }
+}
+
+void read_final_state(SimulatedCluster& simulated, Transcript& out) {
+  for (const std::string& group : simulated.cluster().groups()) {
+    const json::object state = cluster::parse_answer(
+        simulated.query(json::serialize(json::object{{"get", "group"}, {"group", group}})));
+    for (const json::value& one : items(member(state, "offsets"))) {
+      out.offsets[group][{text_at(one, "topic"), number_at<std::int32_t>(one, "partition")}] =
+          number_at(one, "offset");
+    }
+  }
+  const controller::ImagePtr image = simulated.cluster().image();
+  if (image == nullptr) {
+    out.notes.insert("No controller runs at the end, so nothing is expected of the topics.");
+    return;
+  }
+  image->for_each_topic([&](const controller::TopicState& topic) {
+    if (!controller::is_internal_topic(topic.name)) read_final_topic(simulated, topic.name, out);
+  });
+}
+
+// The note is about the recording, so it is made before shrinking takes records away.
+void note_silent_consumers(Transcript& out) {
+  std::set<std::size_t> active;
+  for (const Action& action : out.actions) {
+    if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit ||
+        action.kind == Action::Kind::start)
+      active.insert(action.client.value_or(0));
+  }
+  for (std::size_t index = 0; index < out.clients.size(); ++index) {
+    const Client& client = out.clients[index];
+    if (!client.options.contains("topics") || active.contains(index)) continue;
+    // A Fetch names no group, so this consumer's records may have been credited to a namesake.
+    const std::vector<std::string> topics = json_access::texts_at(client.options, "topics");
+    const bool is_in_doubt = std::ranges::any_of(out.actions, [&](const Action& action) {
+      return action.kind == Action::Kind::poll && out.clients[*action.client].name == client.name &&
+             out.clients[*action.client].kind == "kafka_consumer" &&
+             std::ranges::count(topics, action.place.first) > 0;
+    });
+    out.notes.insert(
+        "A consumer with the client id " + client.name + " in the group " + text_at(client.options, "group") +
+        (is_in_doubt ? " is left out, because its fetches cannot be told apart from others with that id."
+                     : " received nothing, and is left out."));
+  }
+}
+
+ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const JournalReader& journal) {
+  const auto kafka_watcher = watch_kafka_clients(draft);
+  const auto pulsar_watcher = watch_pulsar_clients(draft);
+  HttpClients http_clients(draft, simulated);
+  DraftObserver observer(draft, http_clients);
+  simulated.cluster().controls().watcher = kafka_watcher.get();
+  simulated.cluster().pulsar_watcher() = pulsar_watcher.get();
+  simulated.on_execute([&draft](std::string_view request) { draft.on_call(request); });
+  simulated.on_executed([&draft](std::string_view response) { draft.on_response(response); });
+  ReplayOptions watching;
+  watching.trace = &observer;
+  watching.on_input = [&](const Entry& input) {
+    draft.catch_up();
+    http_clients.on_input(input);
+  };
+  ReplayResult result = replay_on(simulated, journal, watching);
+  draft.catch_up();
+  simulated.cluster().controls().watcher = nullptr;
+  simulated.cluster().pulsar_watcher() = nullptr;
+  simulated.on_execute(nullptr);
+  simulated.on_executed(nullptr);
+  return result;
+}
+
+}  // namespace
+
+StatusOr<Transcript> transcribe(const JournalReader& journal) {
+  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
+  if (!options.ok()) return options.status();
+  Transcript out;
+  out.details = {"",
+                 "Consumers commit without joining their groups, because simulated members would get other "
+                 "partitions or could not make the same commits.",
+                 "Only the final state is expected, because single steps have other results."};
+  describe_cluster(*options, out);
+  SimulatedCluster simulated(*options);
+  Draft draft(simulated, out);
+  RunTroubles troubles(simulated.cluster());
+  const ReplayResult result = replay_into(draft, simulated, journal);
+  out.troubles = troubles.finish();
+  for (const Trouble& trouble : out.troubles) {
+    if (trouble.error == kAdvice)
+      out.notes.insert("The scenario is not checked for this advice: " + trouble.text);
+  }
+  if (!result.complete)
+    out.problem = result.problem.empty() && result.difference ? result.difference->text : result.problem;
+  if (!result.equal && !result.made_by.empty()) {
+    out.notes.insert("Version " + result.made_by +
+                     " made the recording. The scenario follows its replay, in which " +
+                     to_text(result.responses) + ".");
+  }
+  out.end_ns = simulated.kernel().now();
+  if (simulated.kernel().finding()) {
+    out.violation = simulated.kernel().finding()->check;
+  } else {
+    read_final_state(simulated, out);
+  }
+  draft.finish();
+  note_silent_consumers(out);
+  return out;
+}
+
+}  // namespace wt::harness::convert

@@ -1,0 +1,564 @@
+#include "harness/replay/scenario/play.h"
+
+#include <absl/strings/strip.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "harness/check/judge/damage_watch.h"
+#include "harness/check/judge/judge.h"
+#include "harness/check/judge/replica_checks.h"
+#include "harness/check/judge/witness.h"
+#include "harness/core/journal/json_access.h"
+#include "harness/core/runner/waiting_report.h"
+#include "harness/core/simulation/check_names.h"
+#include "harness/core/simulation/rule_request.h"
+#include "harness/core/timeline/text.h"
+#include "harness/core/timeline/timeline.h"
+#include "harness/host/system/file_sink.h"
+#include "harness/replay/scenario/expect.h"
+#include "sim/cluster/recovery.h"
+#include "sim/cluster/replication.h"
+#include "sim/cluster/topic_names.h"
+#include "sim/cluster/transactions.h"
+#include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/transactions/settings.h"
+
+namespace wt::harness::scenario {
+using json_access::text_at;
+
+namespace {
+
+using cluster::json::object;
+
+constexpr DurationNs kPatience_ns = 5 * kMinute_ns;
+// Longer than any session, transaction or time-out of a client.
+constexpr DurationNs kJudgesPatience_ns = 10 * kMinute_ns;
+constexpr std::size_t kLastEvents = 40;
+constexpr std::size_t kMostOtherEvents = 2000;  // in the timeline, besides the steps
+
+// The last one of that name; null: there is none.
+template <class Items>
+auto* find_last(Items& items, std::string_view name) {
+  const auto found =
+      std::find_if(items.rbegin(), items.rend(), [name](const auto& item) { return item.name == name; });
+  return found == items.rend() ? nullptr : &*found;
+}
+
+// "PRODUCER_FENCED"; empty: it went well.
+std::string error_code_of(const object& answer) {
+  const cluster::json::value* const error = answer.if_contains("error");
+  return error == nullptr || !error->is_object() ? std::string() : text_at(error->get_object(), "code");
+}
+
+// Whether a poll has returned fewer records than the step expects, as it does while a fault hides them.
+bool is_short(const object& answer, const object& expected) {
+  const auto count_of = [](const object& from) -> std::int64_t {
+    if (const auto* const count = from.if_contains("count")) return count->to_number<std::int64_t>();
+    const auto* const records = from.if_contains("records");
+    return records != nullptr && records->is_array() ? std::ssize(records->get_array()) : 0;
+  };
+  return count_of(answer) < count_of(expected);
+}
+
+class Player {
+ public:
+  Player(const Scenario& scenario, Stage& stage, clients::History& history)
+      : scenario_(scenario),
+        stage_(stage),
+        cluster_(stage.cluster()),
+        history_(history),
+        witness_(cluster_, history) {}
+  Player(const Player&) = delete;
+  Player& operator=(const Player&) = delete;
+
+  Played run(Story story) {
+    stage_.begin();
+    const TimelineOptions listed{.most_events = scenario_.steps.size() + kMostOtherEvents,
+                                 .faults_only = true};
+    if (story == Story::written) {
+      timeline_ = std::make_unique<Timeline>(cluster_, listed);
+      troubles_ = std::make_unique<Timeline>(cluster_, TimelineOptions{.most_events = kMostOtherEvents});
+    }
+    Kernel& kernel = cluster_.kernel();
+    bool prepared = false;
+    for (const Step& step : scenario_.steps) {
+      played_.line = step.line;
+      if (!prepared && !prepares(step)) {
+        prepared = true;
+        let_in();
+        if (played_.end != Played::End::good) break;
+      }
+      perform(step);
+      if (kernel.finding()) end(Played::End::unsafe, kernel.finding()->check, kernel.finding()->message);
+      listen();
+      check_warnings();
+      if (played_.end != Played::End::good) break;
+    }
+    if (played_.end == Played::End::good) {
+      if (!prepared) let_in();
+      if (!stage_.outsiders_done()) stage_.wait([this] { return stage_.outsiders_done(); }, kNever_ns);
+      check_rules();
+    }
+    if (played_.end == Played::End::good) check_background();
+    check_warnings();
+    for (const Warning& warning : kernel.warnings().all())
+      played_.warnings.push_back(printable(warning.message));
+    if (timeline_) played_.story = timeline_lines();
+    if (troubles_ && played_.end != Played::End::good && !kernel.finding())
+      played_.diagnosis = printable_lines(diagnosis_text(troubles_->diagnose(kAtTheEnd)));
+    played_.hash = kernel.trace().hash();
+    played_.events = kernel.steps();
+    played_.duration_ns = kernel.now() - kernel.epoch();
+    if (played_.end != Played::End::good) played_.last_events = kernel.last_events_text(kLastEvents);
+    return std::move(played_);
+  }
+
+ private:
+  struct Armed {
+    std::string name;  // of the step
+    std::uint64_t number = 0;
+    bool must_hit = false;
+    bool may_disrupt = false;
+  };
+  // A step whose answer nobody waited for.
+  struct Background {
+    std::string name;
+    const Step* step = nullptr;
+    std::uint64_t line = 0;  // its event in the timeline
+    clients::History::Moment begun = 0;
+    std::uint64_t operation = 0;
+    std::optional<object> answer = std::nullopt;
+    bool judged = false;
+  };
+
+  std::vector<StoryLine> timeline_lines() const {
+    const EventList& events = timeline_->events();
+    const TimeNs start_ns = cluster_.kernel().epoch();
+    std::vector<StoryLine> lines;
+    lines.reserve(events.all().size() + 1);
+    if (events.dropped() > 0)
+      lines.push_back({0, "… " + std::to_string(events.dropped()) + " earlier events"});
+    for (const TimelineEvent& event : events.all())
+      lines.push_back({event.time_ns - start_ns, to_sentence(event, start_ns)});
+    return lines;
+  }
+
+  // The gravest is told.
+  void end(Played::End how, std::string check, const std::string& problem) {
+    if (how <= played_.end) return;
+    played_.end = how;
+    played_.check = std::move(check);
+    played_.problem = printable_lines(problem);
+  }
+  void miss(const Step& step, const std::string& problem, const std::string& error_code = "") {
+    if (step.may_fail || played_.end != Played::End::good) return;
+    if (is_derailed_ && step.word() != "judge") return;
+    end(Played::End::missed, "expectation." + step.word() + (error_code.empty() ? "" : ".") + error_code,
+        printable(problem));
+    played_.line = step.line;
+  }
+
+  // Once a rule with `may_disrupt` has acted, the steps up to the next judge may fail. The hits of a rule go
+  // with it, so they are looked at before each step.
+  void note_disruption() {
+    const auto has_acted = [this](const Armed& rule) {
+      if (!rule.may_disrupt) return false;
+      const auto state = cluster_.rules().state(static_cast<RuleId>(rule.number));
+      return state && state->hits > 0;
+    };
+    if (std::ranges::none_of(rules_, has_acted)) return;
+    const auto is_judge = [](const Step& step) { return step.word() == "judge"; };
+    const auto judge = std::find_if(scenario_.steps.begin() + position_, scenario_.steps.end(), is_judge);
+    disrupted_end_ = judge - scenario_.steps.begin();
+  }
+  bool may_be_disrupted(const Step& step) {
+    note_disruption();
+    return &step - scenario_.steps.data() < disrupted_end_;
+  }
+  // The later steps build on a command that has failed, so nothing is expected of them.
+  bool excuse(const Step& step) {
+    if (step.may_fail || is_derailed_) return true;
+    if (!may_be_disrupted(step)) return false;
+    is_derailed_ = !step.looks() || step.word() == "operation";
+    played_.disrupted = true;
+    played_.gaps.insert(Gap::disrupted);
+    leave_out("A fault has disrupted the step '" + in_words(step) + "'" +
+              (is_derailed_ ? ", so the results of the later steps are not checked." : "."));
+    return true;
+  }
+  void leave_out(const std::string& sentence) {
+    if (timeline_) timeline_->events().add(TimelineEvent::Kind::warning, "judge", sentence);
+    played_.not_judged.push_back(printable(sentence));
+  }
+
+  void check_warnings() {
+    const Warnings& warnings = cluster_.kernel().warnings();
+    if (warnings.failures() > 0)
+      end(Played::End::missed, "warning", printable(strict_refusal(warnings.last_failure())));
+  }
+
+  // Whether it only sets the stage for clients.
+  static bool prepares(const Step& step) {
+    const std::string word = step.word();
+    return word == "create_topic" || word == "set_configs" || word == "add_rule" || word == "add_client";
+  }
+
+  void let_in() {
+    if (!stage_.let_in()) end(Played::End::missed, "clients", "The clients from outside cannot come.");
+  }
+
+  // With delays, a new leader takes a moment to open its log. Clients retry, but these commands do not.
+  void wait_for_open_logs(const Step& step) {
+    static const std::set<std::string> kOnLogs = {"write_records", "read_records", "load"};
+    if (cluster_.options().link_latency.is_zero() || !kOnLogs.contains(step.word())) return;
+    if (step.may_fail || (step.expect && step.expect->contains("error"))) return;
+    const auto are_open = [this, topic = cluster::resolve_topic(cluster_, text_at(step.call, "topic"))] {
+      if (topic.empty()) return cluster_.settled();
+      for (std::int32_t number = 0;; ++number) {
+        const auto partition = cluster_.partition(topic, number);
+        if (!partition) return true;
+        if (partition->leader >= 0 && !partition->writable) return false;
+      }
+    };
+    if (!are_open()) stage_.wait(are_open, saturating_add(cluster_.kernel().now(), kSecond_ns));
+  }
+
+  void perform(const Step& step) {
+    const std::string word = step.word();
+    position_ = &step - scenario_.steps.data();
+    note_disruption();
+    wait_for_open_logs(step);
+    if (has_judge_) witness_.look(cluster_);
+    if (timeline_) line_ = timeline_->add_command(step.call);
+    if (word == "advance") {
+      cluster::Fields fields(step.call);
+      const std::int64_t by_ms = fields.number("ms", 0, 0, to_ms(kLongestJump_ns));
+      if (!fields.ok()) return miss(step, fields.error(), "invalid_argument");
+      stage_.jump(from_ms(by_ms));
+    } else if (word == "judge") {
+      decide(step);
+    } else if (word == "operation") {
+      look_at_background(step);
+    } else if (step.looks()) {
+      look(step);
+    } else {
+      act(step);
+    }
+  }
+
+  void decide(const Step& step) {
+    const auto is_load = [](const Step& earlier) { return earlier.word() == "load"; };
+    if (std::any_of(scenario_.steps.begin(), scenario_.steps.begin() + position_, is_load)) {
+      return miss(step, "The judge does not know loaded records. Write them with write_records instead.",
+                  "invalid_argument");
+    }
+    // However long clients from outside take, the time is theirs.
+    if (!stage_.outsiders_done()) stage_.wait([this] { return stage_.outsiders_done(); }, kNever_ns);
+    check_rules();  // all of them are removed now
+    for (const Background& one : background_) {
+      if (!one.answer) note_result(*one.step, one.begun, nullptr);
+    }
+    JudgeOptions options;
+    options.patience_ns = step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns;
+    options.allows_zombie = json_access::flag_at(step.call, "allow_zombie");
+    options.ends_run = &step == &scenario_.steps.back();
+    options.longest_delay_ns = longest_delay_ns_;
+    if (const cluster::json::value* const fields = step.call.if_contains("keep_down")) {
+      const StatusOr<Minority> down = read_minority(*fields, cluster_.options());
+      if (!down.ok()) return miss(step, std::string(message_of(down.status())), "invalid_argument");
+      options.keep_down = *down;
+    }
+    Judgement judgement = judge(stage_, history_, witness_, options);
+    played_.has_excused = played_.has_excused || judgement.has_excused;
+    played_.gaps.merge(judgement.gaps);
+    for (const std::string& sentence : judgement.left_out) leave_out(sentence);
+    if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
+    // Clients from outside can damage or delete a topic without a step.
+    if (const auto alarm = damage_.false_alarm(witness_.known().deleted); alarm && !stage_.has_outsiders())
+      end(Played::End::unsafe, "storage.false-alarm", printable(*alarm));
+    if (cluster::Fields(step.call).flag("no_loss", false))
+      forbid_losses(stage_.cluster(), judgement.anomalies);
+    const std::optional<clients::Anomaly>& stored = judgement.of_storage;
+    if (step.expect) {
+      const std::string wanted = text_at(*step.expect, "error");
+      const auto is_it = [&wanted](const clients::Anomaly& one) {
+        return check_id(one.kind) == check_id(wanted);
+      };
+      if (std::ranges::any_of(judgement.anomalies, is_it)) {
+        if (timeline_) timeline_->set_outcome(line_, wanted + ", as expected", false);
+        return;
+      }
+      miss(step, "The history checker has not found " + wanted + ".", "");
+    } else if (!judgement.anomalies.empty()) {
+      const clients::Anomaly& first = judgement.anomalies.front();
+      end(Played::End::unsafe, "history." + first.kind,
+          printable(first.what) + (stored ? "\nThe storage agrees: " + printable(stored->what) : ""));
+    } else if (stored) {
+      end(Played::End::unsafe, "storage." + stored->kind,
+          printable(stored->what) + "\nAmong themselves clients agree.");
+    }
+  }
+
+  // The name of the step that armed a rule gives way to the rule's number.
+  bool resolve(const Step& step, object& call) {
+    auto* const rule = call.if_contains("rule");
+    if (rule == nullptr || !rule->is_string()) return true;
+    Armed* const found = find_last(rules_, cluster::view(rule->get_string()));
+    if (found == nullptr) {
+      miss(step, no_step(text_at(call, "rule")));
+      return false;
+    }
+    *rule = found->number;
+    // Whoever looks at a rule says himself how often it must have been hit.
+    if (step.looks()) found->must_hit = false;
+    return true;
+  }
+  static std::string no_step(const std::string& name) {
+    return "No step before this one has the name \"" + name + "\".";
+  }
+
+  void act(const Step& step) {
+    object call = step.call;
+    if (step.word() == "remove_rule") check_rule(find_last(rules_, text_at(call, "rule")));
+    if (step.word() == "remove_rules") check_rules();
+    if (!resolve(step, call)) return;
+    if (step.word() == "add_rule") {
+      call.erase("do");
+      StatusOr<object> rule = rule_request(call);
+      if (!rule.ok()) return miss(step, std::string(message_of(rule.status())), "invalid_argument");
+      call = std::move(*rule);
+    }
+    const object resolved = cluster::with_resolved_topics(cluster_, step.call);
+    witness_.see(resolved, cluster_);
+    damage_.see(resolved);
+    Background work{step.name, &step, line_, ++history_.last};
+    object answer = cluster::parse_answer(stage_.execute(call));
+    if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget_troubles();
+    if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
+    if (const auto* const pending = answer.if_contains("pending")) {
+      work.operation = pending->to_number<std::uint64_t>();
+      if (!step.background) hear(step, work);
+    } else {
+      take(work, std::move(answer));
+    }
+    if (step.background) {
+      background_.push_back(std::move(work));
+    } else if (work.answer) {
+      expect(step, line_, *work.answer);
+    } else {
+      note_result(step, work.begun, nullptr);
+    }
+  }
+
+  void arm(const Step& step, const cluster::json::value& rule) {
+    if (const auto state = cluster_.rules().state(rule.to_number<RuleId>()))
+      longest_delay_ns_ = std::max(longest_delay_ns_, state->rule.delay_ns);
+    // A generated step has no line.
+    const std::string place =
+        step.line > 0 ? "of line " + std::to_string(step.line) : cluster::json::serialize(rule);
+    const std::string& name = step.name.empty() ? place : step.name;
+    const bool acts = !step.call.contains("action") || step.call.at("action") != "observe";
+    rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail, step.may_disrupt});
+    if (timeline_) timeline_->name_rule(rule.to_number<RuleId>(), name);
+  }
+
+  void take(Background& work, object answer) {
+    note_result(*work.step, work.begun, &answer);
+    work.answer = std::move(answer);
+  }
+  void note_result(const Step& step, clients::History::Moment begun, const object* answer) {
+    witness_.see_result(cluster::with_resolved_topics(cluster_, step.call), begun, answer, cluster_);
+  }
+  // Takes the answer when it is there by now.
+  void look_for_answer(Background& work) {
+    if (work.answer || !stage_.answered(work.operation)) return;
+    take(work, cluster::parse_answer(stage_.query(object{{"get", "operation"}, {"id", work.operation}})));
+  }
+  // Waits for the answer, as long as `step` says.
+  void hear(const Step& step, Background& work) {
+    if (!work.answer) stage_.wait([&] { return stage_.answered(work.operation); }, limit_of(step));
+    if (cluster_.kernel().finding()) return;
+    look_for_answer(work);
+    if (!work.answer && !excuse(step))
+      end(Played::End::stuck, "liveness.step", "There is no response: " + waiting_report(cluster_));
+  }
+  TimeNs limit_of(const Step& step) {
+    return saturating_add(cluster_.kernel().now(), step.within_ms ? from_ms(*step.within_ms) : kPatience_ns);
+  }
+
+  // Takes what was answered in the background meanwhile. What the step itself expects must hold.
+  void listen() {
+    for (Background& work : background_) {
+      look_for_answer(work);
+      if (work.answer && work.step->expect && !std::exchange(work.judged, true))
+        expect(*work.step, work.line, *work.answer);
+    }
+  }
+  // An answer that no step has looked at must be as if it had been waited for.
+  void check_background() {
+    for (Background& work : background_) {
+      if (std::exchange(work.judged, true)) continue;
+      if (work.answer) expect(*work.step, work.line, *work.answer);
+      if (!work.answer && work.step->expect && !excuse(*work.step))
+        miss(*work.step, "There is no response at the end of the scenario.");
+    }
+  }
+  // `operation { id: "…" }`
+  void look_at_background(const Step& step) {
+    const std::string name = text_at(step.call, "id");
+    Background* const work = find_last(background_, name);
+    if (work == nullptr) return miss(step, no_step(name));
+    hear(step, *work);
+    if (!work->answer) return;
+    if (!work->step->expect) work->judged = true;  // this step says what it expects
+    expect(step, line_, *work->answer);
+  }
+
+  void look(const Step& step) {
+    object call = step.call;
+    if (!resolve(step, call)) return;
+    const object expected = step.expect.value_or(object());
+    object answer;
+    const auto fits = [&] {
+      answer = cluster::parse_answer(stage_.query(call));
+      return difference(answer, expected).empty();
+    };
+    if (!fits() && step.within_ms) stage_.wait(fits, limit_of(step));
+    expect(step, line_, answer);
+  }
+
+  // A coordinator that has forgotten an epoch gets its markers fenced, and as in Kafka never completes them.
+  bool is_reset_of_lost_transaction(const Step& step, const object& answer) const {
+    const controller::ImagePtr image = cluster_.image();
+    if (step.word() != "reset" || step.expect || cluster_.replication() == nullptr || !image) return false;
+    const controller::TopicState* const log = image->topic(kafka::kTransactionsTopic);
+    if (log == nullptr || error_code_of(answer) != "timed_out" || !cluster::has_recovered(cluster_))
+      return false;
+    return std::ranges::any_of(cluster::transactional_ids(cluster_), [&](const std::string& id) {
+      const auto view = cluster::find_transaction(cluster_, id);
+      if (!view || (view->state != "PrepareAbort" && view->state != "PrepareCommit")) return false;
+      const std::int32_t partition = kafka::group_partition(id, log->partition_count());
+      return std::ranges::any_of(cluster_.replication()->oracle().losses(), [partition](const auto& loss) {
+        return loss.topic == kafka::kTransactionsTopic && loss.partition == partition &&
+               loss.acknowledged > 0;
+      });
+    });
+  }
+
+  // Released scenarios may ignore an error of the registry, so that is only a warning.
+  void check_http_status(const Step& step, const object& answer) {
+    const bool is_admin = step.word() == "pulsar_admin_request";
+    if ((!is_admin && step.word() != "registry_request") || step.expect || step.may_fail) return;
+    const std::int64_t status = json_access::number_at(answer, "status");
+    if (status < 400) return;
+    const std::string problem = "The request for " + text_at(step.call, "path") +
+                                " has failed. If it should, add expect { status: " + std::to_string(status) +
+                                " }.";
+    if (!is_admin) return played_.warnings.push_back(printable(problem));
+    if (!excuse(step)) miss(step, problem);
+  }
+
+  void expect(const Step& step, std::uint64_t line, const object& answer) {
+    if (cluster_.kernel().finding()) return;
+    if (timeline_) timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
+    const std::string problem = difference(answer, step.expect.value_or(object()));
+    if (problem.empty()) return check_http_status(step, answer);
+    if (is_reset_of_lost_transaction(step, answer)) {
+      played_.gaps.insert(Gap::failed_reset);
+      played_.has_excused = true;
+      return leave_out("reset could not abort a transaction, because its log has lost committed records.");
+    }
+    // A wrong result counts under any fault. A failure, or a wait in vain, may be the fault's own effect.
+    const bool has_failed = answer.contains("error") || (step.looks() && step.within_ms) ||
+                            (step.word() == "poll" && step.expect && is_short(answer, *step.expect));
+    if (!has_failed || !excuse(step)) miss(step, problem, error_code_of(answer));
+  }
+
+  // A fault that never happened proves nothing.
+  void check_rule(const Armed* rule) {
+    const auto state =
+        rule == nullptr ? std::nullopt : cluster_.rules().state(static_cast<RuleId>(rule->number));
+    if (!state) return;
+    played_.hits[rule->name] = state->hits;
+    played_.passes[rule->name] = state->passes;
+    // Another fault may have kept the steps from ever reaching the point of the rule.
+    if (state->hits > 0 || !rule->must_hit || disrupted_end_ > 0) return;
+    end(Played::End::missed, "rule",
+        "The rule '" + printable(rule->name) + "' at " + state->rule.point + " was never hit; " +
+            std::to_string(state->passes) + " passes matched its filters.");
+  }
+  void check_rules() {
+    for (const Armed& rule : rules_) check_rule(&rule);
+  }
+
+  const Scenario& scenario_;
+  Stage& stage_;
+  cluster::Cluster& cluster_;
+  clients::History& history_;
+  Witness witness_;
+  const bool has_judge_ = std::ranges::count(scenario_.steps, "judge", &Step::word) > 0;
+  DamageWatch damage_{cluster_};
+  DurationNs longest_delay_ns_ = 0;  // of all rules so far
+  std::unique_ptr<Timeline> timeline_;
+  // The diagnosis needs the events of groups and transactions, which `timeline_` leaves out.
+  std::unique_ptr<Timeline> troubles_;
+  std::uint64_t line_ = 0;            // the event of the step under way
+  std::ptrdiff_t position_ = 0;       // of the step under way
+  std::ptrdiff_t disrupted_end_ = 0;  // The steps before this position may fail.
+  bool is_derailed_ = false;          // One of them has.
+  Played played_;
+  std::vector<Armed> rules_;
+  std::vector<Background> background_;
+};
+
+}  // namespace
+
+cluster::ClusterOptions simulated_options(const Scenario& scenario) {
+  cluster::ClusterOptions options = scenario.options;
+  for (const Step& step : scenario.steps) {
+    const bool loads = step.word() == "load";  // A file can hold schemas and subscriptions.
+    const bool administers = step.word() == "pulsar_admin_request";
+    options.pulsar = options.pulsar || ((loads || administers) && !options.replicated) ||
+                     step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+    // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
+    options.registry = options.registry || loads || step.word().find("registry") != std::string::npos ||
+                       text_at(step.call, "path").starts_with("/kafka") ||
+                       text_at(step.call, "point").starts_with("registry") ||
+                       text_at(step.call, "from") == "registry" || text_at(step.call, "to") == "registry";
+  }
+  return options;
+}
+
+Played play(const Scenario& scenario, Story story) {
+  clients::History history;
+  SimulatedStage stage(simulated_options(scenario), history);
+  return Player(scenario, stage, history).run(story);
+}
+
+StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path) {
+  for (const Step& step : scenario.steps) {
+    if (cluster::parse_object(cluster::json::serialize(step.call)).ok()) continue;
+    return make_status(StatusCode::kInvalidArgument,
+                       "cannot record the step in line " + std::to_string(step.line) +
+                           ": a recording holds calls of at most 1 MiB in UTF-8");
+  }
+  StatusOr<std::unique_ptr<FileSink>> sink = FileSink::create(path);
+  if (!sink.ok()) return sink.status();
+  Recorder recorder(std::move(*sink), {});
+  clients::History history;
+  SimulatedStage stage(simulated_options(scenario), history, &recorder);
+  Played played = Player(scenario, stage, history).run(Story::written);
+  recorder.finish();
+  if (!recorder.intact()) return recorder.status();
+  return played;
+}
+
+Played play(const Scenario& scenario, Stage& stage, clients::History& history, Story story) {
+  return Player(scenario, stage, history).run(story);
+}
+
+}  // namespace wt::harness::scenario

@@ -1,0 +1,38 @@
+// The user's side of `wavetank test`: the standard streams and the signals.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "harness/process/supervisor/terminal.h"
+
+namespace wt::harness::launch {
+
+// From now on SIGINT, SIGTERM, SIGHUP and SIGQUIT only interrupt a system call. A debugger uses SIGINT
+// itself.
+void catch_ending_signals(bool has_debugger);
+// Returns the latest of them, or 0.
+int ending_signal();
+
+// These print on standard error, the second behind the program's name.
+void print_own_line(const std::string& text);
+void tell_user(const std::string& text);
+void write_whole(int descriptor, std::string_view text);
+
+class TestTerminal final : public process::Terminal {
+ public:
+  void print(int descriptor, std::string_view text) override;
+  std::optional<std::string> read(bool is_needed) override;
+  std::uint64_t prints() const { return prints_; }
+
+ private:
+  std::uint64_t prints_ = 0;
+  std::string tail_;  // The end of the standard output.
+  bool is_surefire_ = false;
+  bool awaits_surefire_ = false;
+};
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,239 @@
+// Each model accepts what the cluster really responds, and rejects it once a test has changed it in the
+// history.
+#include <absl/strings/str_replace.h>
+
+#include "harness/check/judge/models.h"
+#include "tests/catch.h"
+#include "tests/unit/check/judge/saboteur_stage.h"
+
+namespace wt::harness::scenario::models_test {
+namespace {
+
+using clients::Fate;
+using clients::History;
+
+std::string check_after(
+    const std::string& steps, const std::function<void(History&)>& change = [](History&) {}) {
+  const Scenario parsed = parse_scenario(steps + " step { advance { ms: 7 } } step { judge {} }").value();
+  History history;
+  SaboteurStage stage(parsed, history, [&](Stage&) { change(history); });
+  const Played played = play(parsed, stage, history);
+  UNSCOPED_INFO(played.problem);
+  return played.check;
+}
+
+TEST_CASE("each part of a record is judged in both protocols and each entry format") {
+  const std::string format = GENERATE("pulsar", "pulsar_non_batched", "kafka");
+  const std::string writer =
+      GENERATE("kafka_producer { compression: 'lz4' }", "pulsar_producer { topic: 't' compression: 'zstd' }");
+  const std::string steps = absl::StrReplaceAll(R"(
+    step { create_topic { name: "t" partitions: 1 properties { key: "kafkaEntryFormat" value: "FORMAT" } } }
+    step { add_client { name: "p" WRITER } }
+    step { send { client: "p" topic: "t" key: "k" value: ["a", "b", "c", ""] tombstones: true batches: 2
+                  timestamp_ms: 1577836800500 header_list { name: "h" value: "1" } } }
+    step { add_client { name: "k" kafka_consumer {} } }
+    step { poll { client: "k" topic: "t" count: 4 } }
+    step { add_client { name: "s" pulsar_consumer { topic: "t" subscription: "s" } } }
+    step { poll { client: "s" count: 4 } })",
+                                                {{"FORMAT", format}, {"WRITER", writer}});
+  REQUIRE(check_after(steps).empty());
+  const History::Contents right{"k", true, {{"h", "1"}}, 1'577'836'800'503};
+  std::vector<History::Contents> wrong(4, right);
+  wrong[0].key.reset();
+  wrong[1].is_null = false;
+  wrong[2].headers.clear();
+  --wrong[3].timestamp_ms;
+  CHECK(check_after(steps, [&](History& all) { all.reads.back().contents = right; }).empty());
+  for (History::Contents& contents : wrong) {
+    CHECK(check_after(steps, [&](History& all) { all.reads.back().contents = contents; }) ==
+          "history.altered");
+    CHECK(check_after(steps, [&](History& all) {
+            contents.publish_time_ms = all.deliveries.back().contents.value_or(right).publish_time_ms;
+            all.deliveries.back().contents = contents;
+          }) == "history.altered");
+  }
+}
+
+TEST_CASE("offsets count only if their transaction commits, and each input has one output") {
+  const std::string steps = R"(
+    step { create_topic { name: "in" partitions: 1 } }
+    step { write_records { topic: "in" record { value: "a" } record { value: "b" } } }
+    step { add_client { name: "c" kafka_producer { transactional_id: "c" }
+                        kafka_consumer { group: "g" topics: "in" } } }
+    step { begin_transaction { client: "c" } }
+    step { transform { client: "c" topic: "out" } }
+    step { abort_transaction { client: "c" } }
+    step { begin_transaction { client: "c" } }
+    step { transform { client: "c" topic: "out" } }
+    step { commit_transaction { client: "c" } }
+    step { read_records { topic: "out" } expect { record { value: "c-2 of a" } record { value: "c-3 of b" } } })";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.offset_reads.back().offset = 2; }) == "history.offset");
+  CHECK(check_after(steps, [](History& all) { all.offset_reads.back().begun = ++all.last; }) ==
+        "history.offset");
+  CHECK(check_after(steps, [](History& all) {
+          all.writes.back().input = {{"in", 0}, 0};
+        }) == "history.reprocessed");
+  CHECK(check_after(steps, [](History& all) { all.writes.back().input.reset(); }) == "history.unprocessed");
+}
+
+TEST_CASE("a look-up by time finds the first stable record, and a seek its target") {
+  const std::string steps = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "p" kafka_producer {} } }
+    step { send { client: "p" topic: "t" value: ["a", "b", "c"] batches: 3 timestamp_ms: 1577836800500 } }
+    step { add_client { name: "ops" kafka_admin {} } }
+    step { request { client: "ops" api: "ListOffsets" version: 7 topic: "t"
+      body: '{"replicaId":-1,"topics":[{"name":"t","partitions":[{"timestamp":1577836800501}]}]}' } }
+    step { add_client { name: "k" kafka_consumer {} } }
+    step { seek { client: "k" topic: "t" offset: 1 } }
+    step { poll { client: "k" count: 1 } }
+    step { add_client { name: "s" pulsar_consumer { topic: "t" subscription: "s" } } }
+    step { poll { client: "s" count: 3 } }
+    step { acknowledge { client: "s" } }
+    step { pulsar_command { client: "s" command: "SEEK" entry: 1 } }
+    step { poll { client: "s" count: 1 } expect { record { value: "b" } } }
+    step { acknowledge { client: "s" } })";
+  REQUIRE(check_after(steps).empty());
+  for (const char* const wrong : {R"("offset":0)", R"("offset":2)", R"("offset":-1)"}) {
+    CHECK(check_after(steps, [&](History& all) {
+            absl::StrReplaceAll({{R"("offset":1)", wrong}}, &all.exchanges.back().response);
+          }) == "history.response");
+  }
+  CHECK(check_after(steps, [](History& all) { all.reads.back().fetch_offset = 0; }) == "history.skipped");
+  for (const int entry : {0, 2})
+    CHECK(check_after(steps, [&](History& all) { all.seeks.back().entry = entry; }) == "history.position");
+  CHECK(check_after(steps, [](History& all) { all.last_message_ids.back().id.first = 1; }) ==
+        "history.position");
+}
+
+std::string avro(const std::string& type) {
+  return R"({"type":"record","name":"R","fields":[{"name":"a","type":")" + type + R"("}]})";
+}
+
+TEST_CASE("Pulsar's schema versions and refusals follow the strategy across a failover") {
+  const std::string offer = "pulsar_command { client: 'p' command: 'GET_OR_CREATE_SCHEMA' definition: '";
+  const std::string steps = R"(
+    cluster { broker_configs { key: "schemaCompatibilityStrategy" value: "BACKWARD" } }
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "p" pulsar_producer { topic: "t" schema { definition: ')" +
+                            avro("int") + "' } } } } step { crash_leader { topic: 't' } } step { " + offer +
+                            avro("long") + "' } } step { " + offer + avro("string") +
+                            "' } expect { error: 'IncompatibleSchema' } }";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.schema_uses.back().fate = Fate::done; }) ==
+        "history.schema");
+  CHECK(check_after(steps, [](History& all) { all.schema_uses.end()[-2].version = 0; }) == "history.schema");
+}
+
+TEST_CASE("the registry's ids are unique, and a request without a response may count or not") {
+  struct Registration {
+    std::string type;
+    int status;
+    int id = 0;
+  };
+  const auto is_sound = [](const std::vector<Registration>& all) {
+    clients::Audit audit;
+    audit.schema_strategy = "";
+    for (const Registration& one : all) {
+      const History::Moment begun = 2 * audit.registry_calls.size() + 1;
+      audit.registry_calls.push_back(
+          {"POST", "/subjects/s/versions",
+           cluster::json::serialize(cluster::json::object{{"schema", avro(one.type)}}), one.status,
+           one.id == 0 ? "{}" : absl::StrCat(R"({"id":)", one.id, "}"), begun, begun + 1});
+    }
+    std::set<std::string> unjudged;
+    return !check_schemas({}, audit, unjudged) && unjudged.empty();
+  };
+  CHECK(is_sound({{"int", 200, 1}, {"long", 200, 2}, {"int", 200, 1}, {"string", 409}}));
+  CHECK(is_sound({{"int", 0}, {"string", 409}}));
+  CHECK(is_sound({{"int", 0}, {"string", 200, 1}}));
+  CHECK_FALSE(is_sound({{"int", 0}, {"string", 409}, {"string", 200, 1}}));
+  CHECK_FALSE(is_sound({{"int", 200, 1}, {"long", 200, 1}}));
+  CHECK_FALSE(is_sound({{"int", 200, 1}, {"int", 200, 2}}));
+  CHECK_FALSE(is_sound({{"long", 200, 1}, {"int", 200, 2}}));
+}
+
+TEST_CASE("a deletion of Pulsar's schemas uses up a version, and admits any schema") {
+  const std::string steps = absl::StrReplaceAll(R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "p" pulsar_producer { topic: "t" schema { definition: 'OLD' } } } }
+    step { pulsar_admin_request { method: "DELETE" path: "/admin/v2/schemas/public/default/t/schema" } }
+    step { add_client { name: "q" pulsar_producer { topic: "t" schema { definition: 'NEW' } } } })",
+                                                {{"OLD", avro("int")}, {"NEW", avro("string")}});
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.schema_uses.back().version = 1; }) == "history.schema");
+}
+
+TEST_CASE("the model of schemas says what it cannot judge") {
+  const Played played = play(
+      parse_scenario("step { add_client { name: 'p' pulsar_producer { topic: 't' schema { definition: '" +
+                     avro("boolean") + "' } } } } step { judge {} }")
+          .value());
+  CHECK(played.gaps == std::set{Gap::unknown_schemas});
+  CHECK_THAT(played.not_judged.at(0), Catch::Contains("The schemas of 't' are not judged"));
+
+  History history;
+  for (const char* const type : {"AVRO", "JSON"}) {
+    for (const char* const field : {"int", "long", "float", "double", "string"})
+      history.schema_uses.push_back(
+          {.topic = "t", .type = type, .definition = avro(field), .begun = ++history.last});
+  }
+  history.schema_uses.back().fate = Fate::done;
+  history.schema_uses.back().ended = ++history.last;
+  clients::Audit audit;
+  audit.schema_strategy = "ALWAYS_COMPATIBLE";
+  std::set<std::string> unjudged;
+  CHECK_FALSE(check_schemas(history, audit, unjudged));
+  CHECK(unjudged ==
+        std::set<std::string>{"The schemas of 't' are not judged, because too many requests overlap."});
+}
+
+TEST_CASE("lists of groups, partitions and share offsets are judged") {
+  const std::string members = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { write_records { topic: "t" record { value: "a" } } }
+    step { add_client { name: "s" kafka_share_consumer { group: "w" topics: "t" } } }
+    step { poll { client: "s" count: 1 } }
+    step { acknowledge { client: "s" } }
+    step { add_client { name: "ops" kafka_admin {} } })";
+  const auto request = [](const char* fields) {
+    return absl::StrCat(" step { request { client: 'ops' ", fields, " } }");
+  };
+  const auto notices = [&](const std::string& requests, const char* right, const char* wrong) {
+    REQUIRE(check_after(members + requests).empty());
+    return check_after(members + requests, [&](History& all) {
+             absl::StrReplaceAll({{right, wrong}}, &all.exchanges.back().response);
+           }) == "history.response";
+  };
+  CHECK(notices(request(R"(api: "ListGroups" version: 5 group: "w" body: '{"statesFilter":["stable"]}')"),
+                "Stable", "Empty"));
+  CHECK(notices(request(R"(api: "DescribeLogDirs" version: 4 topic: "t" body: '{"topics":null}')"),
+                R"("partitions":[)", R"("partitions":[{"partitionIndex":0},)"));
+  const std::string replicas =
+      request(R"(api: "DescribeTopicPartitions" version: 0 body: '{"topics":[{"name":"t"}]}')");
+  CHECK(notices(replicas, R"("leaderId":)", R"("leaderId":9)"));
+  CHECK(notices(replicas, R"("isrNodes":[)", R"("isrNodes":[9,)"));
+  const std::string starts = request(R"(api: "DescribeShareGroupOffsets" version: 1 group: "w"
+      body: '{"groups":[{"groupId":"w","topics":null}]}')");
+  CHECK(notices(starts, R"("startOffset":)", R"("startOffset":9)"));
+  const std::string move = request(R"(api: "AlterShareGroupOffsets" version: 0 group: "idle"
+      body: '{"groupId":"idle","topics":[{"topicName":"t","partitions":[{"startOffset":1}]}]}')");
+  CHECK(notices(move + absl::StrReplaceAll(starts, {{R"("w")", R"("idle")"}}), R"("startOffset":1)",
+                R"("startOffset":0)"));
+}
+
+TEST_CASE("the judge names the partition that it has waited for") {
+  const Played played = play(parse_scenario(R"(
+    step { create_topic { name: "idle" partitions: 1 } }
+    step { add_client { name: "p" kafka_producer { transactional_id: "p" } } }
+    step { begin_transaction { client: "p" } }
+    step { send { client: "p" topic: "payments" value: "a" } }
+    step { within_ms: 3000 judge {} })")
+                                 .value());
+  CHECK_THAT(played.problem,
+             Catch::Contains("payments-0 has the LSO 0 below its HW 1") && !Catch::Contains("idle"));
+}
+
+}  // namespace
+}  // namespace wt::harness::scenario::models_test

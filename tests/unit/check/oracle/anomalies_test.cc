@@ -1,0 +1,83 @@
+// The anomalies that Cluster::judge finds in the traffic of real clients.
+#include "harness/check/oracle/anomalies.h"
+
+#include "harness/core/simulation/check_names.h"
+#include "tests/catch.h"
+#include "tests/unit/check/oracle/histories.h"
+
+namespace wt::harness::oracle::anomalies_test {
+namespace {
+
+using test::kService;
+using test::kTest;
+
+// The topic begins with three equal values.
+struct Traffic : test::Script {
+  Traffic() { feed(); }
+
+  std::string anomalies(std::int64_t log_start = 0) const {
+    std::vector<WrittenRecord> log = history.records;
+    std::erase_if(log, [log_start](const WrittenRecord& record) {
+      return record.state != WriteState::committed || record.at.offset < log_start;
+    });
+    const auto everybody = [](const ClientRequest&, const std::string&) { return true; };
+    return std::string(find_lost_write(history, "orders") ? "lost" : "") +
+           (find_aborted_read(history, everybody) ? "aborted-read" : "") +
+           (find_unseen(history, "orders", log) ? "unseen" : "");
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a consumer may start, seek and restart at any offset") {
+  for (int walk = 0; walk < 27; ++walk) {
+    Traffic run;
+    for (const int offset : {walk % 3, walk / 3 % 3, walk / 9}) {
+      run.read(kService, "orders", offset);
+      run.commit(kService, "orders", offset + 1);
+    }
+    CAPTURE(walk);
+    CHECK(run.anomalies().empty());
+  }
+}
+
+TEST_CASE("a commit past a record leaves it unseen, unless a seek to the end precedes it") {
+  const bool seeks = GENERATE(false, true);
+  Traffic run;
+  run.request(kService, "ListOffsets", "orders");
+  run.read(kService, "orders", 0);
+  if (seeks) run.request(kService, "ListOffsets", "orders");
+  run.commit(kService, "orders", 2);
+  run.read(test::kReplacement, "orders", 2);
+  CHECK(run.anomalies() == (seeks ? "" : "unseen"));
+  CHECK(run.anomalies(2).empty());
+}
+
+TEST_CASE("an equal record at the same offset does not hide a loss") {
+  Traffic run;
+  run.write(kTest, "orders", "k", "order").state = WriteState::open;
+  CHECK(run.anomalies().empty());
+  run.history.records.back().state = WriteState::lost;
+  run.write(kTest, "orders", "k", "order").at.offset = 3;
+  CHECK(run.anomalies() == "lost");
+}
+
+TEST_CASE("only the aborted one of equal records is an aborted read, and only with read_uncommitted") {
+  Traffic run;
+  run.history.records[1].state = WriteState::aborted;
+  run.read(kService, "orders", 0).read_uncommitted = true;
+  run.read(kService, "orders", 1);
+  CHECK(run.anomalies().empty());
+  run.read(kService, "orders", 1).read_uncommitted = true;
+  CHECK(run.anomalies() == "aborted-read");
+}
+
+TEST_CASE("explore's name of a verdict and its former one select the same check") {
+  CHECK(check_id(verdict_name(VerdictKind::aborted_read)) == "history.aborted-read");
+  CHECK(check_id(verdict_name(VerdictKind::reordered)) == "history.order");
+  CHECK(check_id("history.reordered") == "history.order");
+  CHECK(check_id("history.order") == "history.order");
+  CHECK(check_id("liveness.step") == "liveness.step");
+}
+
+}  // namespace wt::harness::oracle::anomalies_test

@@ -1,0 +1,64 @@
+// A cluster with the topic orders and a timeline, which the tests of the diagnosis drive by commands.
+#pragma once
+
+#include <string>
+
+#include "harness/core/timeline/timeline.h"
+#include "tests/catch.h"
+
+namespace wt::harness::diagnosis_test {
+
+inline cluster::ClusterOptions options_of(bool replicated) {
+  cluster::ClusterOptions options;
+  options.pulsar = !replicated;
+  options.registry = true;
+  options.replicated = replicated;
+  return options;
+}
+
+struct Rig {
+  explicit Rig(const TimelineOptions& options = {}, bool replicated = false)
+      : simulated(options_of(replicated)), timeline(simulated, options) {
+    simulated.start_without_listeners();
+    pass(1);
+    run("create_topic", R"("name":"orders","partitions":1)");
+  }
+  void pass(int seconds) { simulated.kernel().run_until(simulated.kernel().now() + seconds * kSecond_ns); }
+  void run(const std::string& command, const std::string& fields = "") {
+    REQUIRE_THAT(simulated.execute(R"({"do":")" + command + (fields.empty() ? "\"" : "\",") + fields + "}"),
+                 !Catch::StartsWith(R"({"error")") || Catch::Contains("INVALID_PRODUCER_EPOCH"));
+    pass(1);
+  }
+  // The command may fail.
+  void attempt(const std::string& command, const std::string& fields) {
+    simulated.execute(R"({"do":")" + command + "\"," + fields + "}");
+    pass(1);
+  }
+  void write() { run("write_records", R"("topic":"orders","records":[{"value":"a"}])"); }
+  void add_producer(const std::string& name) {
+    run("add_client", R"("kafka_producer":{"transactional_id":"billing"},"name":")" + name + "\"");
+  }
+  void send() { run("send", R"("client":"old","topic":"orders","value":["a"])"); }
+  void begin() {
+    add_producer("old");
+    run("begin_transaction", R"("client":"old")");
+    send();
+  }
+  void join(const std::string& name, const std::string& protocol = "classic") {
+    run("add_client",
+        R"("kafka_consumer":{"group":"g","topics":["orders"],"session_timeout_ms":45000,"protocol":")" +
+            protocol + R"("},"name":")" + name + "\"");
+    pass(4);
+  }
+  void consume() {
+    run("poll", R"("client":"c","count":1)");
+    run("commit", R"("client":"c")");
+  }
+  std::string live() { return diagnosis_text(timeline.diagnose(kWhileRunning)); }
+  std::string at_the_end() { return diagnosis_text(timeline.diagnose(kAtTheEnd)); }
+
+  SimulatedCluster simulated;
+  Timeline timeline;
+};
+
+}  // namespace wt::harness::diagnosis_test
