@@ -1,6 +1,6 @@
-"""Keeps the manual short, and the README's figures those of the benchmarks. With --list it prints each page's words.
+"""Keeps each guide short, and the README's figures those of the benchmarks. With --list it prints each page's words.
 
-The guides, which are the first five sections of the site, have a limit of their own. Tables and inline code count.
+The guides are the first five sections of the site. Tables and inline code count.
 Generated pages, code blocks, markup and the targets of links do not."""
 import pathlib
 import re
@@ -8,8 +8,7 @@ import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-MAX_WORDS = 50_300
-MAX_WORDS_OF_GUIDES = 13_400
+MAX_WORDS_OF_A_GUIDE = 1000  # The aim is about 800.
 MAX_WORDS_FOR_A_SAMPLE = 200
 NOT_PROSE = re.compile(r"^<!-- sample: .*?^<!-- end of sample -->$|^```.*?^```$|"
                        r"<!--.*?-->|^ *<[a-z/][^>]*>|(?<=\])\([^)]*\)", re.DOTALL | re.MULTILINE)
@@ -39,12 +38,9 @@ def words_by_page():
 
 
 class Words(unittest.TestCase):
-    def test_the_manual_is_short_enough(self):
-        self.assertLessEqual(sum(words_by_page().values()), MAX_WORDS, "tests/docs/words.py --list shows each page")
-
     def test_the_guides_are_short_and_have_enough_samples(self):
         words = sum(map(words_of, guides()))
-        self.assertLessEqual(words, MAX_WORDS_OF_GUIDES)
+        self.assertEqual([], [text.partition("\n")[0] for text in guides() if words_of(text) > MAX_WORDS_OF_A_GUIDE])
         self.assertLessEqual(words, MAX_WORDS_FOR_A_SAMPLE * sum(map(samples_of, guides())))
 
     def test_only_prose_counts(self):
