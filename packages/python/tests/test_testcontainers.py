@@ -29,6 +29,43 @@ def test_the_variables_apply_and_the_first_group_does_not_wait():
         assert kafka.tank.warnings() == []
 
 
+@pytest.mark.parametrize(("brokers", "crashed"), [(2, 1), (2, 2), (3, 1), (5, 1)])
+def test_transactions_and_groups_go_on_without_a_broker(brokers, crashed):
+    def pass_on(value):
+        address = {"bootstrap.servers": kafka.get_bootstrap_server()}
+        producer = Producer({**address, "transactional.id": "shop"})
+        producer.init_transactions(60)
+        producer.begin_transaction()
+        for partition in range(brokers):
+            producer.produce("orders", value, partition=partition)
+        producer.commit_transaction(60)
+        consumer = Consumer({**address, "group.id": "readers", "auto.offset.reset": "earliest"})
+        consumer.subscribe(["orders"])
+        assert [message.value() for message in consumer.consume(brokers, 60)] == [value] * brokers
+        consumer.close()
+
+    with KafkaContainer().with_brokers(brokers).with_env("KAFKA_NUM_PARTITIONS", brokers) as kafka:
+        assert kafka.get_bootstrap_server().startswith(f"localhost:{kafka.get_exposed_port(9093)},")
+        pass_on(b"tea")
+        kafka.tank.crash(crashed)
+        kafka.tank.advance(30)
+        pass_on(b"milk")
+        assert kafka.tank.warnings() == []
+
+
+@pytest.mark.parametrize("brokers", [1, 3])
+def test_a_single_replica_is_kept_and_named_among_several_brokers(brokers, capsys):
+    with KafkaContainer().with_env("KAFKA_DEFAULT_REPLICATION_FACTOR", 1).with_brokers(brokers) as kafka:
+        kafka.tank.create_topic("orders")
+        assert len(kafka.tank.partition("orders", 0).isr) == 1
+    assert ("KAFKA_DEFAULT_REPLICATION_FACTOR is 1" in capsys.readouterr().err) == (brokers > 1)
+
+
+def test_a_container_needs_a_broker():
+    with pytest.raises(WavetankError, match="at least one broker"):
+        KafkaContainer().with_brokers(0)
+
+
 def test_a_bound_port_is_open_until_the_stop():
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]

@@ -47,8 +47,18 @@ def _line_of(name: str, value: object) -> str:
     return r"\n".join(f'{name}="{text}"'.splitlines())
 
 
+def _allow_failover(variables: dict[str, object], brokers: int) -> None:
+    variables.setdefault("KAFKA_DEFAULT_REPLICATION_FACTOR", min(brokers, 3))
+    # With Kafka's minimum of 2, the survivor of two brokers could not be a coordinator.
+    variables.setdefault("KAFKA_TRANSACTION_STATE_LOG_MIN_ISR", 1)
+    variables.setdefault("KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR", 1)
+    for name, value in variables.items():
+        if name.endswith("_REPLICATION_FACTOR") and str(value) == "1":
+            _warn(f"{name} is 1, so no other broker can take over those partitions.")
+
+
 class KafkaContainer:
-    """One broker with the image's variables, and with the configs that Testcontainers gives it."""
+    """A cluster with the image's variables, and with the configs that Testcontainers gives it."""
 
     def __init__(
         self,
@@ -80,6 +90,7 @@ class KafkaContainer:
         self._tank: Wavetank | None = None
         self._addresses: dict[int, str] = {}
         self._starts = 0
+        self._broker_count = 1
         self.with_kwargs(**docker_options)
 
     @property
@@ -97,6 +108,13 @@ class KafkaContainer:
 
     def with_envs(self: _Self, **variables: object) -> _Self:
         self.env.update(variables)
+        return self
+
+    def with_brokers(self: _Self, count: int) -> _Self:
+        """Sets the number of brokers for the next start. With more than one, another takes over after a crash."""
+        if count < 1:
+            raise WavetankError("invalid_argument", f"A container needs at least one broker, not {count}.")
+        self._broker_count = count
         return self
 
     def with_cluster_id(self: _Self, cluster_id: str) -> _Self:
@@ -163,12 +181,14 @@ class KafkaContainer:
             raise WavetankError("not_started", f"KAFKA_LISTENERS has no listener on the container's port {self.port}.")
         advertised = ",".join(f"{name}://localhost:{self.ports[port] or 0}" for port, name in names.items())
         variables = {"CLUSTER_ID": self.cluster_id, **self.env, "KAFKA_ADVERTISED_LISTENERS": advertised}
+        if self._broker_count > 1:
+            _allow_failover(variables, self._broker_count)
         lines = (_line_of(name, value) for name, value in variables.items())
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder, "container.env")
             file.write_text("\n".join(lines), encoding="utf-8")
             # The same seed would repeat the topic ids, so a surviving client would keep its old leader epochs.
-            self._tank = Wavetank(brokers=1, config=file, seed=self._starts + 1)
+            self._tank = Wavetank(brokers=self._broker_count, config=file, seed=self._starts + 1)
         self._starts += 1
         # An attached cluster has listeners of its own.
         opened = self._tank.addresses.get("listeners", {})
@@ -210,7 +230,7 @@ class KafkaContainer:
         return "localhost"
 
     def get_exposed_port(self, port: int | str) -> int:
-        return int(self._address_of(_port_number(port)).rpartition(":")[2])
+        return int(self._address_of(_port_number(port)).split(",")[0].rpartition(":")[2])
 
     def get_logs(self) -> tuple[bytes, bytes]:
         """Returns the timeline as standard output."""

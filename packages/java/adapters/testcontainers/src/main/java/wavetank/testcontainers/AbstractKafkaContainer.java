@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.testcontainers.utility.DockerImageName;
+import wavetank.adapter.Clusters;
 
 /** What the three Kafka containers share, with the configs that Testcontainers gives its brokers. */
 public abstract class AbstractKafkaContainer<SELF extends AbstractKafkaContainer<SELF>> extends WavetankContainer<SELF> {
@@ -41,6 +42,19 @@ public abstract class AbstractKafkaContainer<SELF extends AbstractKafkaContainer
       throw new IllegalStateException("KAFKA_LISTENERS has no listener on the container's port " + clientPort + ".");
     }
     variables.put("KAFKA_ADVERTISED_LISTENERS", String.join(",", advertised));
+  }
+
+  @Override
+  void allowFailover(Map<String, String> variables, int brokers) {
+    variables.putIfAbsent("KAFKA_DEFAULT_REPLICATION_FACTOR", Integer.toString(Math.min(brokers, 3)));
+    // With Kafka's minimum of 2, the survivor of two brokers could not be a coordinator.
+    variables.putIfAbsent("KAFKA_TRANSACTION_STATE_LOG_MIN_ISR", "1");
+    variables.putIfAbsent("KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR", "1");
+    variables.forEach((name, value) -> {
+      if (name.endsWith("_REPLICATION_FACTOR") && "1".equals(value)) {
+        Clusters.warn(name + " is 1, so no other broker can take over those partitions.");
+      }
+    });
   }
 
   @Override

@@ -26,6 +26,7 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
   private final String image;
   private volatile WavetankCluster tank;
   private int starts;
+  private int brokers = 1;
 
   WavetankContainer(DockerImageName image) {
     super(image);
@@ -37,6 +38,16 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
     if (tank == null) throw new IllegalStateException("The container is not started.");
     return tank;
   }
+
+  /** Sets the number of brokers for the next start. With more than one, another takes over after a crash. */
+  public SELF withBrokers(int count) {
+    if (count < 1) throw new IllegalArgumentException("A container needs at least one broker, not " + count + ".");
+    brokers = count;
+    return self();
+  }
+
+  /** Adds the variables that a failover needs. Pulsar needs none. */
+  void allowFailover(Map<String, String> variables, int brokers) {}
 
   /** Changes the variables so that the broker listens on the ports of {@link #hostPortOf}. */
   abstract void publishPorts(Map<String, String> variables);
@@ -77,11 +88,12 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
     if (getCommandParts().length > 0) Clusters.warn("withCommand() has no effect on " + this + ".");
     Map<String, String> variables = new TreeMap<>(getEnvMap());
     publishPorts(variables);
+    if (brokers > 1) allowFailover(variables, brokers);
     StringBuilder file = new StringBuilder();
     variables.forEach((name, value) -> {
       if (value != null) file.append(lineOf(name, value));
     });
-    tank = Clusters.start(WavetankCluster.brokers(1), file.toString(), starts);
+    tank = Clusters.start(WavetankCluster.brokers(brokers), file.toString(), starts);
     starts++;
     try {
       containerIsStarting(new InspectContainerResponse(), false);

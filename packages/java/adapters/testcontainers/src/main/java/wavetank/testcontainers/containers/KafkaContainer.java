@@ -23,7 +23,7 @@ public class KafkaContainer extends AbstractKafkaContainer<KafkaContainer> {
 
   @Override
   public String getBootstrapServers() {
-    return "PLAINTEXT://" + super.getBootstrapServers();
+    return "PLAINTEXT://" + super.getBootstrapServers().replace(",", ",PLAINTEXT://");
   }
 
   public KafkaContainer withClusterId(String id) {

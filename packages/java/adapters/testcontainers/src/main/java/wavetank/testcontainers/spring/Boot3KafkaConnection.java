@@ -17,6 +17,6 @@ class Boot3KafkaConnection extends ContainerConnectionDetailsFactory<AbstractKaf
   private static final class Details extends ContainerConnectionDetails<AbstractKafkaContainer<?>> implements KafkaConnectionDetails {
     Details(ContainerConnectionSource<AbstractKafkaContainer<?>> source) { super(source); }
     @Override public SslBundle getSslBundle() { return super.getSslBundle(); }
-    @Override public List<String> getBootstrapServers() { return List.of(getContainer().getBootstrapServers()); }
+    @Override public List<String> getBootstrapServers() { return List.of(getContainer().getBootstrapServers().split(",")); }
   }
 }
