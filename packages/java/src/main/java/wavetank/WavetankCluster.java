@@ -12,7 +12,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -41,7 +40,7 @@ public class WavetankCluster implements AutoCloseable {
   private final List<String> arguments = new ArrayList<>(List.of("serve", "--exit-with-parent"));
   private Process process;
   private boolean stopsOnInput;
-  private Path errors;
+  private ErrorLog errors;
   private Answer addresses;
   private long reportedFailures;
   private boolean wasClosed;
@@ -143,10 +142,10 @@ public class WavetankCluster implements AutoCloseable {
     stopsOnInput = command.size() > 1 || System.getProperty("os.name").startsWith("Windows");
     command.addAll(arguments);
     try {
-      errors = Files.createTempFile("wavetank", ".log");
-      ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
+      errors = new ErrorLog();
+      ProcessBuilder builder = new ProcessBuilder(command);
       if (stopsOnInput) builder.environment().put("WAVETANK_STOP_ON_INPUT", "1");
-      process = builder.start();
+      process = errors.start(builder);
       try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
         String line = output.readLine();
         if (line == null) {
@@ -189,7 +188,7 @@ public class WavetankCluster implements AutoCloseable {
     return addresses != null && (process == null || process.isAlive());
   }
 
-  private static void warn(String message) {
+  static void warn(String message) {
     System.err.println("wavetank: warning: " + message);
   }
 
@@ -236,7 +235,7 @@ public class WavetankCluster implements AutoCloseable {
         process.waitFor();
       }
       if (addresses != null) System.err.print(said());
-      if (errors != null) Files.deleteIfExists(errors);
+      if (errors != null) errors.close();
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
     } catch (IOException ignored) {
@@ -615,10 +614,6 @@ public class WavetankCluster implements AutoCloseable {
 
   /** What the program wrote to standard error. */
   private String said() {
-    try {
-      return errors == null ? "" : Files.readString(errors);
-    } catch (IOException error) {
-      return "";
-    }
+    return errors == null ? "" : errors.text();
   }
 }
