@@ -3,9 +3,12 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstddef>
 #include <sstream>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_replace.h"
 
@@ -34,18 +37,20 @@ class HelpFormatter final : public CLI::FormatterBase {
         sections += section(group == "OPTIONS" ? "Options" : group, rows);
       }
     }
-    std::string commands;
+    std::vector<const CLI::App*> commands;
     for (const CLI::App* part : app->get_subcommands({})) {
       const auto is_own = [part](const CLI::Option* option) { return option != part->get_help_ptr(); };
       if (part->get_name().empty()) {  // An option group is a subcommand without a name.
         sections += section(part->get_group(), option_rows(part->get_options(is_own)));
       } else {
-        commands += row(part->get_name(), part->get_description());
+        commands.push_back(part);
       }
     }
     if (!commands.empty()) usage += " COMMAND";
+    if (name.ends_with(" test") || name.ends_with(" clock")) usage += " -- COMMAND";
+    if (name.ends_with(" serve") || name.ends_with(" explore")) usage += " [-- COMMAND]";
     return wrapped(app->get_description(), kColumns) + "\n" + usage + "\n" + sections +
-           section("Subcommands", commands) + "\n" + app->get_footer() + "\n" +
+           section("Subcommands", command_rows(commands)) + "\n" + app->get_footer() + "\n" +
            section(kOlderFeatures, older);
   }
 
@@ -63,6 +68,28 @@ class HelpFormatter final : public CLI::FormatterBase {
     std::string head = "  " + name;
     head += head.size() < kNameColumns ? std::string(kNameColumns - head.size(), ' ') : next_line;
     return head + absl::StrReplaceAll(description, {{"\n", next_line}}) + "\n";
+  }
+
+  // Scripts read the commands up to the first empty line, from the lines that begin with two spaces.
+  static std::string command_rows(std::vector<const CLI::App*> commands) {
+    const std::vector<std::pair<std::string, std::vector<std::string>>> uses = {
+        {"Run your tests", {"test", "serve", "dump", "demo"}},
+        {"Replay a recording", {"replay", "report", "inspect", "convert"}},
+        {"Work with scenario files", {"run", "explain", "fmt"}},
+        {"Search for bugs", {"explore", "fuzz", "judge"}}};
+    std::string rows;
+    for (const auto& [use, names] : uses) {
+      std::string heading = " " + use + ":\n";
+      for (const std::string& name : names) {
+        const auto command = std::ranges::find(commands, name, &CLI::App::get_name);
+        if (command == commands.end()) continue;
+        rows += std::exchange(heading, "") + row(name, (*command)->get_description());
+        commands.erase(command);
+      }
+    }
+    if (!commands.empty()) rows += " Other:\n";
+    for (const CLI::App* command : commands) rows += row(command->get_name(), command->get_description());
+    return rows;
   }
 
   static std::string option_rows(const std::vector<const CLI::Option*>& options) {

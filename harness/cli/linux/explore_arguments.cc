@@ -452,9 +452,7 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   try {
     app.parse(arguments);
   } catch (const CLI::CallForHelp&) {
-    std::string help = app.help();
-    help.insert(help.find("[OPTIONS]") + std::string_view("[OPTIONS]").size(), " [-- COMMAND]");
-    return exit_with(0, std::move(help));
+    return exit_with(0, app.help());
   } catch (const CLI::ExtrasError& error) {
     return wrong_usage(unknown_option_problem(app).value_or(std::string(error.what()) +
                                                             ". The test's command goes after '--'."));
