@@ -4,6 +4,7 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
+#include <re2/re2.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,10 +16,15 @@
 
 #include "harness/core/timeline/text.h"
 #include "harness/host/system/child.h"
+#include "harness/host/system/environment.h"
+#include "harness/host/system/linux/descriptor.h"
 #include "harness/host/system/linux/process_tree.h"
-#include "harness/host/system/scratch.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/program.h"
+#include "harness/process/supervisor/result_caches.h"
+#include "harness/process/supervisor/workspace.h"
+#include "harness/test_command/run_facts.h"
+#include "harness/test_command/surefire.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
@@ -30,9 +36,72 @@ bool starts_as(const Words& command, const char* program, const char* verb) {
   return command.size() > 1 && std::filesystem::path(command[0]).filename() == program && command[1] == verb;
 }
 
-bool is_maven(const Words& command) {
+// Surefire wants its launcher to look like a JDK.
+constexpr const char* kLauncher = "/bin/java";
+
+// Gradle checks that a task's `executable` is that of its toolchain. So the real Java starts, and the
+// preloaded shim passes it to the launcher. One worker at a time gets its `stop` without waiting for another.
+constexpr const char* kGradleLauncherScript = R"(def folder = System.getProperty('wavetank.launcher')
+def named = startParameter.taskNames.collect { it.replaceAll('.*:', '') }
+def launch = { task ->
+  if (task instanceof Test) task.maxParallelForks = 1
+  task.environment(')" WT_LAUNCHER_VARIABLE R"(', folder + '/bin/java')
+  task.environment('LD_PRELOAD', folder + '/shim.so:' + (task.environment['LD_PRELOAD'] ?: ''))
+}
+beforeProject { project ->
+  project.tasks.withType(Test).configureEach { it.doFirst(launch) }
+  project.tasks.withType(JavaExec).configureEach { if (it.name in named) it.doFirst(launch) }
+}
+)";
+
+enum class Tool : std::uint8_t { none, go, cargo, maven, gradle };
+
+// Returns the end unless the command is `cargo test`.
+Words::const_iterator verb_of_cargo_test(const Words& command) {
+  auto word = command.begin() + 1;
+  while (word != command.end() && (word->starts_with('+') || word->starts_with('-') ||
+                                   word[-1] == "--config" || word[-1] == "--color" || word[-1] == "-Z"))
+    ++word;
+  return word != command.end() && (*word == "test" || *word == "t") ? word : command.end();
+}
+
+// Cargo has one runner, so with the user's own it must run inside as a whole.
+bool has_cargo_runner(const Words& command) {
+  static const RE2 kSetting(R"((?m)^(?:[^#\n]*[.{,\s])?runner\s*=|^CARGO_TARGET_\w+_RUNNER=)");
+  Words texts = environment_with({});
+  texts.insert(texts.end(), command.begin(), command.end());
+  const std::string home = environment_variable("CARGO_HOME");
+  Words folders = {home.empty() ? environment_variable("HOME") + "/.cargo" : home};
+  std::filesystem::path above;
+  for (const std::filesystem::path& name : std::filesystem::current_path())
+    folders.push_back((above /= name) / ".cargo");
+  for (const std::string& folder : folders) {
+    for (const char* name : {"/config", "/config.toml"})
+      texts.push_back(skip::read_to_end(skip::open_to_read(folder + name)));
+  }
+  return std::ranges::any_of(texts,
+                             [](const std::string& text) { return RE2::PartialMatch(text, kSetting); });
+}
+
+// Before version 1.89, Cargo does not give the tests in the documentation to a runner.
+bool runs_doctests_itself(const Words& cargo) {
+  static const RE2 kOtherTargets("--(lib|bins?|tests?|examples?|bench(es)?|all-targets|no-run)(=.*)?");
+  if (std::ranges::any_of(cargo, [](const std::string& word) { return RE2::FullMatch(word, kOtherTargets); }))
+    return false;
+  Words question(cargo.begin(), verb_of_cargo_test(cargo));
+  question.emplace_back("--version");
+  int minor = 0;
+  return RE2::PartialMatch(output_of_command(question).value_or(""), R"(cargo 1\.(\d+))", &minor) &&
+         minor < 89;
+}
+
+Tool tool_of(const Words& command) {
   const std::string name = command.empty() ? "" : std::filesystem::path(command[0]).filename().string();
-  return name == "mvn" || name == "mvnw";
+  if (name == "mvn" || name == "mvnw") return Tool::maven;
+  if (name == "gradle" || name == "gradlew") return Tool::gradle;
+  if (name == "cargo" && verb_of_cargo_test(command) != command.end() && !has_cargo_runner(command))
+    return Tool::cargo;
+  return process::place_of_go_test_flags(command) != 0 ? Tool::go : Tool::none;
 }
 
 // Removes the option, and returns its value.
@@ -66,8 +135,7 @@ std::filesystem::path java_of_maven() {
 
 // `serve` starts in this folder, for its relative paths, and the test program in that which its tool has
 // chosen.
-std::string launcher_script(const TestRun& run, const Words& serve, const Words& program,
-                            const std::string& mark) {
+std::string launcher_script(const TestRun& run, const Words& serve, Tool tool, const std::string& mark) {
   Words own = run.options();
   own.insert(own.begin(), own_program());
   // The build tool has taken the standard streams.
@@ -75,13 +143,44 @@ std::string launcher_script(const TestRun& run, const Words& serve, const Words&
     own.insert(own.end(), {"--debugger", absl::StrCat(run.debugger, ::isatty(STDIN_FILENO) != 0
                                                                         ? " </dev/tty >/dev/tty 2>&1"
                                                                         : " </dev/null >&2")});
-  own.insert(own.end(), {kLaunchedFlag, "--"});
-  std::string script = absl::StrCat("#!/bin/sh\n: >", for_posix_shell({mark}), "\n");
+  own.insert(own.end(), {kLaunchedOption, run.folder, "--"});
+  const Words program =
+      tool == Tool::maven ? Words{java_of_maven(), absl::StrCat("-D", kSimulatedProperty, "=true")} : Words();
+  // Dash drops the variables whose names have a dot or a dash.
+  std::string script = absl::StrCat(::access("/bin/bash", X_OK) == 0 ? "#!/bin/bash -p" : "#!/bin/sh",
+                                    "\n: >", for_posix_shell({mark}), "\n");
+  if (tool == Tool::gradle) script += "LD_PRELOAD=${LD_PRELOAD#*:}\n";
   if (!serve.empty())
     absl::StrAppend(&script, "cd", for_posix_shell({std::filesystem::current_path()}), "\n");
   return absl::StrCat(script, "exec", for_posix_shell(own), for_posix_shell(serve),
                       serve.empty() ? "" : R"( env -C "$OLDPWD" PWD="$OLDPWD")", for_posix_shell(program),
                       " \"$@\"\n");
+}
+
+// Changes the command so that the tool starts its tests through the launcher in the folder.
+void use_launcher(Tool tool, Words& command, const std::string& folder) {
+  const std::string launcher = folder + kLauncher;
+  if (tool == Tool::maven) {
+    std::filesystem::create_symlink(java_of_maven().parent_path().parent_path() / "release",
+                                    folder + "/release");
+    command.insert(command.begin() + 1, {"-Djvm=" + launcher, process::kNoMavenCache});
+  } else if (tool == Tool::gradle) {
+    std::ofstream(folder + "/shim.so") << process::shim_image();
+    std::ofstream(folder + "/init.gradle") << process::kGradleRerunScript << kGradleLauncherScript;
+    command.insert(command.begin() + 1,
+                   {"-Dwavetank.launcher=" + folder, "--init-script", folder + "/init.gradle"});
+  } else if (tool == Tool::cargo) {
+    // A --config behind the verb replaces those before it.
+    const auto is_config = [](const std::string& word) { return word.starts_with("--config"); };
+    const auto verb = verb_of_cargo_test(command);
+    command.insert(std::any_of(verb, std::find(verb, command.cend(), "--"), is_config) ? verb + 1 : verb,
+                   "--config=target.'cfg(all())'.runner=[" + string_literal(launcher) + "]");
+  } else if (take_go_launcher(command).empty()) {
+    command.insert(command.begin() + process::place_of_go_test_flags(command), "-exec='" + launcher + "'");
+  } else {
+    throw process::Problem{"process.start",
+                           "has the option -exec, which 'wavetank test' needs for itself. Leave it out."};
+  }
 }
 
 int run_outside(const Words& command) {
@@ -105,40 +204,45 @@ std::optional<int> run_with_build_tool(const TestRun& run) {
   const auto dashes = std::ranges::find(run.command, "--");
   const bool serves = starts_as(run.command, "wavetank", "serve") && dashes != run.command.end();
   const Words serve(run.command.begin(), serves ? dashes + 1 : run.command.begin());
-  Words tool(run.command.begin() + std::ssize(serve), run.command.end());
-  if (!starts_as(tool, "go", "test") && !is_maven(tool)) return std::nullopt;
+  Words command(run.command.begin() + std::ssize(serve), run.command.end());
+  const Tool tool = tool_of(command);
+  if (tool == Tool::none) return std::nullopt;
 
-  // Surefire wants its launcher to look like a JDK.
-  const Scratch folder("launcher");
-  if (!folder.exists()) process::throw_system_problem("creating a temporary folder", errno);
-  const std::string launcher = folder.path() + "/bin/java";
-  const std::string mark = folder.path() + "/used";
-  Words program;
-  if (is_maven(tool)) {
-    program = {java_of_maven()};
-    fs::create_symlink(java_of_maven().parent_path().parent_path() / "release", folder.path() + "/release");
-    tool.insert(tool.begin() + 1, "-Djvm=" + launcher);
-  } else if (take_go_launcher(tool).empty()) {
-    tool.insert(tool.begin() + 2, "-exec='" + launcher + "'");
-  } else {
-    throw process::Problem{"process.start",
-                           "has the option -exec, which 'wavetank test' needs for itself. Leave it out."};
+  const std::string folder = run.folder / "launcher";
+  const std::string mark = folder + "/used";
+  fs::create_directories(fs::path(folder + kLauncher).parent_path());
+  std::ofstream(folder + kLauncher) << launcher_script(run, serve, tool, mark);
+  fs::permissions(folder + kLauncher, fs::perms::owner_all);
+  use_launcher(tool, command, folder);
+
+  int code = run_outside(command);
+  if (ending_signal() != 0 || code == kExitNotFound) return code;
+  RunFacts facts;
+  if (tool == Tool::maven)
+    facts.warnings.insert(check_for_real_time(command, fs::last_write_time(folder + kLauncher)));
+  if (tool == Tool::cargo && runs_doctests_itself(command))
+    facts.warnings.insert(
+        "Any tests in the documentation ran in real time, because Cargo is older than 1.89.");
+  if (!fs::exists(mark)) {
+    const std::string problem = "No test has run in the simulation.";
+    // Release 0.7.0 passes such a command of Cargo or Gradle.
+    if (tool == Tool::cargo || tool == Tool::gradle) {
+      facts.warnings.insert(problem);
+    } else {
+      tell_user(problem +
+                (tool == Tool::maven ? " Surefire must fork, and the POM must not set its jvm." : ""));
+      if (code == 0) code = kExitNotSimulated;
+    }
   }
-  fs::create_directory(folder.path() + "/bin");
-  std::ofstream(launcher) << launcher_script(run, serve, program, mark);
-  fs::permissions(launcher, fs::perms::owner_all);
-
-  const int code = run_outside(tool);
-  if (fs::exists(mark) || ending_signal() != 0 || code == kExitNotFound) return code;
-  tell_user(absl::StrCat("No test has run in the simulation.",
-                         is_maven(tool) ? " Surefire must fork, and the POM must not set its jvm." : ""));
-  return code == 0 ? kExitNotSimulated : code;
+  facts.warnings.erase("");
+  facts.save(run.folder);
+  return code;
 }
 
 std::vector<std::string> lasting_command(const std::vector<std::string>& command) {
   if (!command.front().ends_with(".test")) return command;
   std::optional<Launch> parent = launch_of(::getppid());
-  if (!parent || !starts_as(parent->arguments, "go", "test")) return command;
+  if (!parent || process::place_of_go_test_flags(parent->arguments) == 0) return command;
   take_go_launcher(parent->arguments);
   return parent->arguments;
 }

@@ -1,39 +1,55 @@
 #include "harness/test_command/seed_sweep.h"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <fstream>
 #include <map>
 #include <optional>
 
 #include "harness/core/journal/json_access.h"
 #include "harness/core/timeline/text.h"
 #include "harness/host/system/environment.h"
+#include "harness/host/system/files.h"
 #include "harness/host/system/linux/descriptor.h"
 #include "harness/host/system/linux/process_tree.h"
-#include "harness/host/system/scratch.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/spawn.h"
-#include "harness/test_command/build_tools.h"
+#include "harness/test_command/run_files.h"
+#include "harness/test_command/sweep_tally.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
 namespace {
 
+std::string output_of(const TestRun& run) {
+  return run.folder / "output";
+}
+
+TestRun with_seed(TestRun run, std::uint64_t seed) {
+  run.seed = seed;
+  run.folder.replace_filename(std::to_string(seed));
+  return run;
+}
+
 // Returns the exit code. Each seed has a `wavetank test` of its own, so it runs exactly as its Repeat line
 // will.
-int run_seed(const TestRun& run, const std::string& output_file) {
-  const skip::Descriptor output(open_file(output_file, O_WRONLY | O_CREAT | O_APPEND));
+int run_seed(const TestRun& run) {
+  std::error_code ignored;
+  std::filesystem::create_directory(run.folder, ignored);
+  const skip::Descriptor output(open_file(output_of(run), O_WRONLY | O_CREAT | O_APPEND));
   if (!output.is_open()) process::throw_system_problem("creating a temporary file", errno);
   Spawn spawn{own_program(), run.options(), environment_with({}), {{1, output.get()}, {2, output.get()}},
               ".",           false};
   spawn.arguments.insert(spawn.arguments.begin(), "wavetank");
-  spawn.arguments.insert(spawn.arguments.end(), {kLaunchedFlag, "--"});
+  spawn.arguments.insert(spawn.arguments.end(), {kLaunchedOption, run.folder, "--"});
   spawn.arguments.insert(spawn.arguments.end(), run.command.begin(), run.command.end());
   const pid_t child = process::spawn_child(spawn);
   for (int status = 0; ending_signal() == 0; ::usleep(2000)) {
@@ -46,9 +62,9 @@ int run_seed(const TestRun& run, const std::string& output_file) {
 }
 
 // A worker's result is the exit code, or what has kept the seed from running.
-WorkerPool::Value result_of_seed(const TestRun& run, const std::string& output_file) {
+WorkerPool::Value result_of_seed(const TestRun& run) {
   try {
-    return run_seed(run, output_file);
+    return run_seed(run);
   } catch (const process::Problem& problem) {
     return {{"check", problem.check}, {"what", problem.what}};
   }
@@ -61,17 +77,14 @@ int exit_code_in(const WorkerPool::Value& result) {
   return result.to_number<int>();
 }
 
-}  // namespace
-
-int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
+// Returns the exit code of the lowest seed that has not passed, and leaves that seed in `run`.
+int try_seeds(TestRun& run, std::uint64_t count, std::size_t jobs, SweepTally& tally) {
   using Clock = std::chrono::steady_clock;
-  const Scratch folder("seeds");
   const std::uint64_t first = run.seed;
   const Clock::time_point began = Clock::now();
   Clock::time_point told = began;
-  if (!folder.exists()) process::throw_system_problem("creating a temporary file", errno);
   // A worker is forked for each seed, and so sees the run with that seed.
-  WorkerPool pool([&](const WorkerPool::Value&) { return result_of_seed(run, folder.folder_of(run.seed)); },
+  WorkerPool pool([&](const WorkerPool::Value&) { return result_of_seed(with_seed(run, run.seed)); },
                   WorkerPool::Lifetime::one_request);
   std::map<std::uint64_t, std::optional<int>> open;  // The exit codes of the seeds that have not passed.
   tell_user(absl::StrCat("Trying the seeds ", first, " to ", first + count - 1, "."));
@@ -82,11 +95,7 @@ int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
       open[run.seed] = std::nullopt;
     }
     if (const auto [lowest, code] = *open.begin(); ending_signal() != 0 || code) {
-      run.seed = lowest;
-      write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(folder.folder_of(lowest))));
-      tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails",
-                             ", after ", counted(static_cast<std::int64_t>(run.seed - first), "seed"),
-                             " passed."));
+      run = with_seed(run, lowest);
       return ending_signal() != 0 ? 128 + ending_signal() : *code;
     }
     const std::optional<WorkerPool::Done> done = pool.wait();
@@ -94,7 +103,10 @@ int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
     open[done->id] = exit_code_in(done->result);
     if (open[done->id] != 0) continue;
     open.erase(done->id);
-    ::unlink(folder.folder_of(done->id).c_str());
+    const TestRun pass = with_seed(run, done->id);
+    tally.add_pass(RunFacts::sum_in(pass.folder), output_of(pass));
+    std::error_code ignored;
+    std::filesystem::remove_all(pass.folder, ignored);
     if (++passed == count || Clock::now() - told < std::chrono::seconds(2)) continue;
     told = Clock::now();
     const auto left =
@@ -102,9 +114,63 @@ int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
     tell_user(absl::StrCat(passed, " of ", count, " seeds have passed. About ", left.count() / 1000 + 1,
                            " s are left."));
   }
-  tell_user(
-      absl::StrCat(count == 1 ? "The seed has" : absl::StrCat("All ", count, " seeds have"), " passed."));
   return 0;
+}
+
+// Build tools print real durations, so a line that differs in more than its digits tells more.
+std::string first_difference(const TestRun& first, const TestRun& second) {
+  constexpr std::size_t kMaxLine_bytes = 200;
+  std::array files = {std::ifstream(output_of(first)), std::ifstream(output_of(second))};
+  std::string found;
+  for (int number = 1; files[0] || files[1]; ++number) {
+    std::array<std::string, 2> lines;
+    for (std::size_t i = 0; i < lines.size(); ++i) {
+      if (!std::getline(files.at(i), lines.at(i))) lines.at(i) = "(the end)";
+    }
+    if (lines[0] == lines[1]) continue;
+    std::string text = absl::StrCat("Their output differs in line ", number,
+                                    ":\n  first:  ", printable(shortened(lines[0], kMaxLine_bytes)),
+                                    "\n  second: ", printable(shortened(lines[1], kMaxLine_bytes)));
+    for (std::string& line : lines) std::erase_if(line, absl::ascii_isdigit);
+    if (lines[0] != lines[1]) return text;
+    if (found.empty()) found = text;
+  }
+  return found.empty() ? "Their output is the same." : found;
+}
+
+void repeat_failure(const TestRun& run, int code) {
+  TestRun again = run;
+  again.folder.replace_filename("again");
+  tell_user("Running that seed once more.");
+  const int second_code = run_seed(again);
+  if (ending_signal() != 0) return;
+  if (second_code == code) return tell_user("It has failed again.");
+  tell_user(
+      absl::StrCat("warning: The failure did not recur, so the Repeat line may not show it. The first run "
+                   "ended with exit code ",
+                   code, ", and the second with ", second_code, ". ", first_difference(run, again)));
+}
+
+}  // namespace
+
+int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
+  const std::uint64_t first = run.seed;
+  SweepTally tally;
+  const int code = try_seeds(run, count, jobs, tally);
+  if (code == 0) {
+    tally.print_summary();
+    return 0;
+  }
+  write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(output_of(run))));
+  const RunFacts facts = RunFacts::sum_in(run.folder);
+  for (const std::string& warning : facts.warnings) tally.warn_once(warning);
+  tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails", ", after ",
+                         counted(static_cast<std::int64_t>(run.seed - first), "seed"), " passed."));
+  if (ending_signal() != 0) return code;
+  name_real_files(list_real_files(facts.real_files), list_real_files(tally.real_files()));
+  keep_private_files(run);
+  repeat_failure(run, code);
+  return code;
 }
 
 }  // namespace wt::harness::launch

@@ -8,9 +8,16 @@
 #include <optional>
 
 #include "harness/host/config/named_options.h"
+#include "harness/host/system/kept_recordings.h"
+#include "harness/host/system/linux/process_tree.h"
 #include "harness/process/supervisor/machine_files.h"
+#include "harness/process/supervisor/shared_lines.h"
 #include "harness/process/supervisor/spawn.h"
 #include "harness/process/supervisor/supervisor.h"
+#include "harness/test_command/gradle_link.h"
+#include "harness/test_command/run_files.h"
+#include "harness/test_command/surefire.h"
+#include "harness/test_command/test_peers.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
@@ -28,14 +35,16 @@ process::Variables whole_environment() {
 }
 
 // The supervisor's host. It has no cluster and no faults, so its clock goes straight to what is due.
-class TestHost final : public process::Surroundings {
+class TestHost final : public process::Surroundings, public process::Terminal {
  public:
   explicit TestHost(const TestRun& run) : run_(run), now_ns_(run.date_ns) {}
   int run();
 
   TimeNs now_ns() const override { return now_ns_; }
   // A signal can reach the command only between two turns.
-  TimeNs passive_until_ns() const override { return saturating_add(now_ns_, kSecond_ns); }
+  TimeNs passive_until_ns() const override {
+    return std::min(saturating_add(now_ns_, kSecond_ns), gradle_.due_ns());
+  }
   std::uint64_t connect_listener(std::size_t /*listener*/) override { return 0; }
   void write(std::uint64_t /*connection*/, std::string_view /*bytes*/) override {}
   void close(std::uint64_t /*connection*/) override {}
@@ -49,10 +58,29 @@ class TestHost final : public process::Surroundings {
   }
   bool failed() const override { return failure_.has_value(); }
 
+  void print(int descriptor, std::string_view text) override { terminal_.print(descriptor, text); }
+  std::optional<std::string> read(bool is_needed) override { return terminal_.read(is_needed); }
+  bool connect_to_tool(std::int64_t port) override {
+    return is_gradle_worker_ && gradle_.connect(port, now_ns_);
+  }
+  void send_to_tool(std::string_view bytes) override { gradle_.send(bytes, now_ns_); }
+  void note_real_file(const std::string& path, bool is_new) override;
+  void note_counts(std::int64_t clusters, std::int64_t requests) override {
+    facts_.clusters = clusters;
+    facts_.requests = requests;
+  }
+  void note_cluster_warning(const std::string& text) override {
+    constexpr std::size_t kMaxWarnings = 1000;
+    if (facts_.cluster_warnings.size() < kMaxWarnings) facts_.cluster_warnings.insert(text);
+  }
+
  private:
   using Clock = std::chrono::steady_clock;
 
+  process::Sandbox sandbox();
   process::ServiceSpec spec();
+  void pass_on_from_gradle(process::Service& command);
+  void leave_facts(process::Service& command);
   // Returns whether the command has had its time to end after a signal.
   bool watch();
   void warn_of_silence();
@@ -61,6 +89,10 @@ class TestHost final : public process::Surroundings {
   const TestRun& run_;
   TimeNs now_ns_;
   TestTerminal terminal_;
+  const bool is_gradle_worker_ = is_gradle_worker(run_.command);
+  GradleLink gradle_;
+  RunFacts facts_;
+  std::string recordings_;  // Their real folder, if the run is isolated.
   std::optional<process::Problem> failure_;
   std::optional<process::OneProcessor> processor_{std::in_place};
   Clock::time_point placed_at_ = Clock::now();
@@ -75,6 +107,19 @@ class TestHost final : public process::Surroundings {
   std::unique_ptr<process::Supervisor> supervisor_;
 };
 
+process::Sandbox TestHost::sandbox() {
+  if (!run_.is_isolated && !run_.has_peers()) return {};
+  process::Sandbox sandbox{.search_folder = snapshots_.workspace().next_folder(),
+                           .working_folder = std::filesystem::current_path(),
+                           .is_isolated = true};
+  // `go test` reads the coverage of its test programs from these files.
+  for (const std::string& word : run_.command) {
+    if (word.starts_with("-test.gocoverdir=/") || word.starts_with("-test.coverprofile=/"))
+      sandbox.outside_paths.push_back(std::filesystem::weakly_canonical(word.substr(word.find('/'))));
+  }
+  return sandbox;
+}
+
 process::ServiceSpec TestHost::spec() {
   process::ServiceSpec spec;
   spec.launch.name = kTestSubject;
@@ -85,8 +130,47 @@ process::ServiceSpec TestHost::spec() {
   spec.launch.load = static_cast<ShimLoad>(load_idle + (run_.seed - 1) % load_overloaded);
   spec.uses_snapshot = spec.restarts = false;
   spec.role = process::Role::tool;
-  spec.terminal = &terminal_;
+  spec.terminal = this;
+  spec.launch.has_real_files = !run_.is_isolated;
+  process::Variables& variables = spec.launch.variables;
+  if (run_.is_isolated) {
+    std::error_code error;
+    const std::filesystem::path recordings = recordings_folder("", error);
+    if (!error) variables["WAVETANK_RECORDINGS"] = recordings_ = std::filesystem::canonical(recordings);
+    variables["TMPDIR"] = process::kScratchPath;
+  }
+  if (run_.postgres) add_database(run_, supervisor_->folder(), variables);
+  if (run_.has_peers()) {
+    std::vector<std::string> starter = run_.options();
+    starter.insert(starter.begin(), own_program());
+    starter.insert(starter.end(),
+                   {kStartPeersOption, std::filesystem::read_symlink(run_.start_folder()), "--"});
+    spec.launch.command.insert(spec.launch.command.begin(), starter.begin(), starter.end());
+  }
   return spec;
+}
+
+// The recordings of failed tests are evidence, which no later run reads.
+void TestHost::note_real_file(const std::string& path, bool is_new) {
+  const std::filesystem::path normal = std::filesystem::path(path + "/").lexically_normal().parent_path();
+  if (normal.extension() != ".wtj" && !normal.filename().string().starts_with("wavetank-recordings-"))
+    facts_.add_real_file(normal, is_new);
+}
+
+void TestHost::pass_on_from_gradle(process::Service& command) {
+  if (std::string bytes = gradle_.receive(); !bytes.empty())
+    supervisor_->deliver(command, {ShimData{process::kToolLink}, std::move(bytes)});
+  if (gradle_.has_ended()) supervisor_->deliver(command, {ShimShutdown{process::kToolLink}});
+  if (gradle_.lacks_stop() && ending_signal() == 0)
+    facts_.warnings.insert("This Gradle hands out its tests in an unknown way, so a run may not repeat.");
+}
+
+void TestHost::leave_facts(process::Service& command) {
+  supervisor_->remove(command);
+  facts_.warnings.merge(supervisor_->remarks().warnings);
+  facts_.warnings.merge(process::SharedLines(supervisor_->folder() + kPeerWarnings).all());
+  facts_.save(run_.folder);
+  if (run_.is_isolated) collect_private_files(run_, supervisor_->folder(), recordings_);
 }
 
 bool TestHost::watch() {
@@ -122,30 +206,38 @@ void TestHost::warn_of_silence() {
 }
 
 int TestHost::run() {
-  process::adopt_local_names(snapshots_.workspace().machine_folder());
+  if (const std::string warning = check_surefire_version(run_.command); !warning.empty())
+    facts_.warnings.insert(warning);
+  process::add_files_of_test_command(snapshots_.workspace().machine_folder());
   process::RunSettings settings;
   settings.pid_series = static_cast<std::int32_t>(run_.seed % 100);  // Parallel seeds may name files by it.
   settings.real_time.is_interrupted = [this] { return watch(); };
   settings.front_end = process::FrontEnd::test_command;
   settings.debugger = run_.debugger;
+  settings.sandbox = sandbox();
   supervisor_ =
       std::make_unique<process::Supervisor>(*this, snapshots_, process::Addresses(), run_.seed, settings);
   process::Service& command = supervisor_->add(spec());
+  // Gradle writes the worker's settings at once, and then closes the pipe.
+  if (is_gradle_worker_) {
+    supervisor_->deliver(command, {ShimInput{}, skip::read_to_end(skip::Descriptor(::dup(STDIN_FILENO)))});
+    supervisor_->deliver(command, {ShimInput{}});
+  }
   for (bool has_signalled = false; !failed() && !supervisor_->has_ended(command);) {
-    now_ns_ = std::max(now_ns_, supervisor_->next_due_ns());
+    now_ns_ = std::max(now_ns_, std::min(supervisor_->next_due_ns(), gradle_.due_ns()));
+    if (gradle_.due_ns() <= now_ns_) pass_on_from_gradle(command);
     if (ending_signal() != 0 && !std::exchange(has_signalled, true))
       supervisor_->send_signal(command, ending_signal());
     supervisor_->run();
   }
+  leave_facts(command);
   return conclude(command);
 }
 
 int TestHost::conclude(const process::Service& command) const {
   if (ending_signal() != 0) return 128 + ending_signal();
-  const process::Remarks remarks = supervisor_->remarks();
-  for (const std::string& warning : remarks.warnings) tell_user("warning: " + warning);
   if (!failure_ && command.exit_code == 0) return 0;
-  for (const std::string& note : remarks.notes) tell_user("note: " + note);
+  for (const std::string& note : supervisor_->remarks().notes) tell_user("note: " + note);
   if (failure_) {
     tell_user(failure_->what);
     return failure_->check == process::kDeadlockCheck ? kExitDeadlock : kExitNotSimulated;
@@ -163,6 +255,9 @@ std::vector<std::string> TestRun::options() const {
     words.insert(words.end(), {"--spin-limit", std::to_string(spin_limit_s)});
   if (wait_limit_s != TestRun().wait_limit_s)
     words.insert(words.end(), {"--wait-limit", std::to_string(wait_limit_s)});
+  if (is_isolated) words.emplace_back("--isolated");
+  if (postgres) words.push_back(postgres->empty() ? "--postgres" : "--postgres=" + *postgres);
+  for (const std::string& peer : peers) words.insert(words.end(), {"--peer", peer});
   return words;
 }
 

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +16,9 @@ inline constexpr int kExitDeadlock = 124;
 inline constexpr int kExitNotSimulated = 125;
 inline constexpr int kExitNotFound = 127;
 
+// This option takes TestRun::folder. The `wavetank test` that has started this one then reports the run.
+inline constexpr const char* kLaunchedOption = "--launched";
+
 struct TestRun {
   std::vector<std::string> command;
   std::uint64_t seed = 1;
@@ -21,6 +26,17 @@ struct TestRun {
   std::string debugger;
   int spin_limit_s = 60;
   int wait_limit_s = 3600;
+  bool is_isolated = false;
+  std::optional<std::string> postgres;  // Its URL, which may be empty.
+  std::vector<std::string> peers;
+  // The run leaves its facts and its private files here. The folder above has what all runs share.
+  std::filesystem::path folder;
+
+  bool has_peers() const { return postgres || !peers.empty(); }
+  std::filesystem::path private_files() const { return folder / "files"; }
+  // A link to the folder in which the user has started the command. Build tools start tests in others.
+  std::filesystem::path start_folder() const { return folder.parent_path() / "start"; }
+  std::filesystem::path prepared_database() const { return folder.parent_path() / "postgres"; }
 
   // Returns the arguments of `wavetank` that come before "--".
   std::vector<std::string> options() const;

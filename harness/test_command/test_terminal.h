@@ -4,10 +4,9 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
-#include <vector>
-
-#include "harness/process/supervisor/terminal.h"
+#include <string_view>
 
 namespace wt::harness::launch {
 
@@ -22,10 +21,11 @@ void print_own_line(const std::string& text);
 void tell_user(const std::string& text);
 void write_whole(int descriptor, std::string_view text);
 
-class TestTerminal final : public process::Terminal {
+// The standard streams of process::Terminal.
+class TestTerminal {
  public:
-  void print(int descriptor, std::string_view text) override;
-  std::optional<std::string> read(bool is_needed) override;
+  void print(int descriptor, std::string_view text);
+  std::optional<std::string> read(bool is_needed);
   std::uint64_t prints() const { return prints_; }
 
  private:

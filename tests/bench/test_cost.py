@@ -1,16 +1,23 @@
-"""Runs a test command in real time and under `wavetank test`, and compares wall time and peak memory.
+"""Runs a test command in real time and under `wavetank test`, and compares its time and peak memory.
 
-  test_cost.py PROGRAM [--rounds N] -- COMMAND...
+  test_cost.py PROGRAM [--rounds N] [--without-real-time] -- COMMAND...
 
+It also prints what --isolated costs, and what --postgres adds to each further seed.
 The figures are medians. Memory is the largest sum of the PSS of all descendants, sampled ten times a second.
 """
 import argparse
 import contextlib
+import ctypes
+import os
+import resource
 import statistics
 import subprocess
 import threading
 import time
 from pathlib import Path
+
+FURTHER_SEEDS = 20
+PR_SET_CHILD_SUBREAPER = 36
 
 
 def memory_kib(pid):
@@ -22,9 +29,16 @@ def memory_kib(pid):
     return total
 
 
+def cpu_of_children_s():
+    with contextlib.suppress(ChildProcessError):
+        while os.waitpid(-1, os.WNOHANG)[0]:
+            pass
+    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+
+
 def measure(command):
     samples, has_ended = [0], threading.Event()
-    began = time.monotonic()
+    began, cpu_before_s = time.monotonic(), cpu_of_children_s()
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                           stderr=subprocess.STDOUT) as run:
         def sample():
@@ -33,21 +47,40 @@ def measure(command):
         threading.Thread(target=sample, daemon=True).start()
         code = run.wait()
         has_ended.set()
-    return time.monotonic() - began, max(samples) / 1024, code
+    wall_s = time.monotonic() - began
+    time.sleep(0.2)  # The orphans take a moment to die.
+    return wall_s, cpu_of_children_s() - cpu_before_s, max(samples) / 1024, code
+
+
+def further_seed_s(test):
+    one, many = (measure([*test, f"--seeds={count}", "--", "true"]) for count in (1, 1 + FURTHER_SEEDS))
+    assert one[-1] == many[-1] == 0, f"{test} has failed"
+    return (many[0] - one[0]) / FURTHER_SEEDS
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program")
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--without-real-time", action="store_true")
     parser.add_argument("command", nargs="+")
     arguments = parser.parse_args()
-    commands = {"real time": arguments.command, "wavetank test": [arguments.program, "test", "--", *arguments.command]}
-    rounds = [{name: measure(command) for name, command in commands.items()} for _ in range(arguments.rounds)]
-    for name in commands:
-        walls_s, peaks_mib, codes = zip(*(one[name] for one in rounds), strict=True)
-        print(f"{name:14}{statistics.median(walls_s):9.3f} s{statistics.median(peaks_mib):7.0f} MiB"
-              f"   exit codes {sorted(set(codes))}")
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)  # The CPU time of a run's orphans counts too.
+    test = [arguments.program, "test"]
+    starts = {"real time": [], "wavetank test": [*test, "--"], "--isolated": [*test, "--isolated", "--"]}
+    if arguments.without_real_time:
+        del starts["real time"]
+    rounds = [{name: measure(start + arguments.command) for name, start in starts.items()}
+              for _ in range(arguments.rounds)]
+    costs = {}
+    for name in starts:
+        *figures, codes = zip(*(one[name] for one in rounds), strict=True)
+        wall_s, cpu_s, peak_mib = map(statistics.median, figures)
+        costs[name] = cpu_s, max(1, peak_mib)
+        print(f"{name:14}{wall_s:9.3f} s{cpu_s:9.3f} CPU s{peak_mib:7.0f} MiB   exit codes {sorted(set(codes))}")
+    cpu, memory = (one / plain for one, plain in zip(costs["--isolated"], costs["wavetank test"], strict=True))
+    print(f"--isolated takes {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.2)")
+    print(f"--postgres adds {further_seed_s([*test, '--postgres']) - further_seed_s(test):.2f} s to a seed (limit 0.5)")
 
 
 if __name__ == "__main__":

@@ -17,18 +17,31 @@ def python(code):
     return [sys.executable, "-BS", "-c", textwrap.dedent(code)]
 
 
+def python_with_pytest():
+    sys.path.append(str(HERE.parent / "interop"))
+    import clients
+    return clients.Python(str(HERE), "confluent-kafka", "pytest", "hypothesis").prepare("deterministic")[0]
+
+
 class Inside(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name).resolve()
         self.environment = {**os.environ, "WAVETANK_RECORDINGS": str(self.folder / "kept"), "WAVETANK_PROGRAM": PROGRAM,
-                            "RC_PARAMS": "seed=1"}
+                            "RC_PARAMS": "seed=1", "TMPDIR": str(self.folder / "tmp")}
+        (self.folder / "tmp").mkdir()
+
+    def write(self, files):
+        for name, text in files.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text(text)
 
     def outside(self, *words, code=0, text=""):
         done = subprocess.run(words, cwd=self.folder, env=self.environment, input=text, capture_output=True, text=True,
                               timeout=900, check=False)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        if code is not None:
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
 
     def inside(self, command, *options, **expected):

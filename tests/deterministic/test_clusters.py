@@ -1,10 +1,9 @@
 """Clusters and real clients under `wavetank test`."""
 import re
 import shutil
-import sys
 import unittest
 
-from inside import BUILD, HERE, PROGRAM, Inside
+from inside import BUILD, HERE, PROGRAM, Inside, python_with_pytest
 
 ROOT = HERE.parents[1]
 CASES = BUILD / "bin/deterministic_cases"
@@ -62,9 +61,7 @@ class Race(Inside):
 class Pytest(Inside):
     def setUp(self):
         super().setUp()
-        sys.path.append(str(HERE.parent / "interop"))
-        import clients
-        python = clients.Python(str(HERE), "confluent-kafka", "pytest", "hypothesis").prepare("deterministic")[0]
+        python = python_with_pytest()
         self.environment["PYTHONPATH"] = str(ROOT / "packages/python")
         shutil.copy(HERE / "racing_suite.py", self.folder)
         self.pytest = [python, "-Bm", "pytest", "-p", "wavetank.pytest_plugin", "-sq", "racing_suite.py", "-k"]

@@ -57,6 +57,10 @@ class Command(Inside):
                 # Every process has the standard error, so its end shows that none is left.
                 self.assertEqual((run.communicate(timeout=60)[0], run.returncode), (last, 130))
 
+    def test_help_begins_with_this_command_and_shows_its_dashes(self):
+        self.assertRegex(self.outside(PROGRAM, "--help").stdout, "Run your tests:\n  test .*\n  serve ")
+        self.assertIn("Usage: wavetank test [OPTIONS] -- COMMAND\n", self.outside(PROGRAM, "test", "--help").stdout)
+
     def test_mistakes_are_named(self):
         for words, code, text in ((["pytest"], 2, "after '--'"), (["--sed", "1", "--", "true"], 2, "'--seed'?"),
                                   (["--seed", "-1", "--", "true"], 2, "no whole number"),
@@ -81,6 +85,9 @@ class Machine(Inside):
         command = [sys.executable, "-BS", HERE / "sockets.py"]
         self.assertEqual(self.inside(command).stdout, self.outside(*command).stdout)
 
+    def test_udp_and_ipv6_behave_as_on_linux(self):
+        self.inside([sys.executable, "-BS", HERE / "families.py"], "--seeds=4")
+
     def test_fixed_port_is_private(self):
         with socket.create_server(("127.0.0.1", 0)) as real:
             port = real.getsockname()[1]
@@ -92,7 +99,7 @@ class Machine(Inside):
         with socket.socket(socket.AF_UNIX) as docker:
             docker.bind(str(self.folder / "docker.sock"))
             client = python("import socket; socket.socket(socket.AF_UNIX).connect('docker.sock')")
-            self.assertIn("connects to Docker", self.inside(client, code=125).stderr)
+            self.assertRegex(self.inside(client, code=125).stderr, "connects to Docker.*--postgres or --peer")
 
     def test_files_have_virtual_times_only_inside(self):
         done = self.inside(["sh", "-c", "sleep 60; echo >made; sleep 60; date -u -r made +%FT%R"])
@@ -192,8 +199,9 @@ class Tools(Inside):
           }
         }""")
         self.outside("javac", "Attach.java")
-        done = self.inside(["java", "-Dtea=green", "Attach"])
-        self.assertEqual((done.stdout, done.stderr), ("green", ""))
+        for options in ([], ["--isolated"]):
+            done = self.inside(["java", "-Dtea=green", "Attach"], *options)
+            self.assertEqual((done.stdout, done.stderr), ("green", ""))
 
     def test_maven_that_forks_nothing_does_not_pass(self):
         maven = Path(self.folder / "mvnw")

@@ -61,6 +61,7 @@ nav:
       - Fence a zombie: embed/fencing.md
       - Time: embed/clock.md
       - Deterministic tests: embed/deterministic.md
+      - Test with a database: embed/databases.md
       - Bugs reproduced in real clients: embed/real-bugs.md
   - Replay:
       - Recordings and diagnosis: replay/recordings.md

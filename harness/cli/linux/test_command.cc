@@ -21,7 +21,8 @@
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/program.h"
 #include "harness/test_command/build_tools.h"
-#include "harness/test_command/seed_sweep.h"
+#include "harness/test_command/test_peers.h"
+#include "harness/test_command/test_session.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::cli {
@@ -32,18 +33,22 @@ constexpr const char* kTestExamples = R"(Examples:
   wavetank test -- build/shop_test
   wavetank test -- go test ./...
   wavetank test -- mvn test
-  wavetank test --seeds 100 -- node --test
+  wavetank test -- ./gradlew test
+  wavetank test -- cargo test
+  wavetank test --seeds 100 --isolated -- node --test
+  wavetank test --postgres postgresql://shop:secret@localhost:5433/shop --peer redis-server -- pytest
   wavetank test -- wavetank serve --port 9092 -- pytest
 
-The command keeps its folder, environment, files and exit code, but reaches only the servers that it starts.
-The clock jumps ahead whenever all threads wait. 'go test' and Maven compile outside the simulation.
+The command keeps its folder, environment, files and exit code, but reaches only its peers and its own servers.
+The clock jumps ahead whenever all threads wait. Go, Cargo, Maven and Gradle compile outside the simulation.
 The exit code is 124 if all threads wait for ever, and 125 if the simulation cannot run the command.)";
 
 struct TestArguments {
   launch::TestRun run;
   std::uint64_t seeds = 0;
   std::size_t jobs = 1;
-  bool is_launched = false;
+  std::string launched_folder;
+  std::string folder_of_peers;
 };
 
 // A certificate that was made a moment ago must be valid, and the runs of one day must be equal.
@@ -69,6 +74,36 @@ CLI::Option* add_whole_number(CLI::App& app, const char* name, Number& out, std:
           ""));
 }
 
+void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
+  app.add_flag("--isolated", run.is_isolated,
+               "Give each run an empty temporary folder, and keep all its writes private. The files of a "
+               "failing run are kept");
+  app.add_option(
+         "--postgres",
+         [&run](const CLI::results_t& texts) {
+           run.postgres = texts.empty() ? "" : texts.back();
+           return true;
+         },
+         "Start the installed PostgreSQL inside with an empty database, and set PGHOST, DATABASE_URL and "
+         "related variables. The URL gives the login, port and database")
+      ->expected(0, 1)
+      ->option_text("[URL]")
+      ->check([](const std::string& text) -> std::string {
+        return launch::parse_postgres_url(text)
+                   ? ""
+                   : "Write the URL as postgresql://USER:PASSWORD@localhost:PORT/DATABASE. Each part may be "
+                     "left out.";
+      });
+  app.add_option(
+         "--peer", run.peers,
+         "Start this server, such as Redis or a stub, inside and before the command. It can be repeated")
+      ->allow_extra_args(false)
+      ->option_text("COMMAND")
+      ->check([](const std::string& text) -> std::string {
+        return text.find_first_not_of(" \t") == std::string::npos ? "It needs a command." : "";
+      });
+}
+
 void add_test_options(CLI::App& app, TestArguments& out) {
   launch::TestRun& run = out.run;
   add_whole_number(app, "--seed", run.seed, 0, UINT64_MAX,
@@ -78,8 +113,9 @@ void add_test_options(CLI::App& app, TestArguments& out) {
       app, "--seeds", out.seeds, 1, 1'000'000,
       "Look for a flaky test: try this many seeds from --seed on, and show the first that fails");
   add_whole_number(app, "--jobs", out.jobs, 1, 256,
-                   "Run this many seeds side by side. They share the real files")
+                   "Run this many seeds side by side. Without --isolated they share the real files")
       ->needs(seeds);
+  add_surroundings_options(app, run);
   app.add_option_function<std::string>(
          "--date", [&run](const std::string& text) { run.date_ns = *parse_date(text); },
          "Start the clock at this date, such as 2026-05-01T12:00:00Z, instead of the next noon in UTC")
@@ -98,7 +134,8 @@ void add_test_options(CLI::App& app, TestArguments& out) {
                    "End a run in which the test's own threads wait for this virtual time without a timeout")
       ->option_text("SECONDS")
       ->capture_default_str();
-  app.add_flag(launch::kLaunchedFlag, out.is_launched)->group("");
+  app.add_option(launch::kLaunchedOption, out.launched_folder)->group("");
+  app.add_option(launch::kStartPeersOption, out.folder_of_peers)->group("");
 }
 
 int refuse_test_usage(const std::string& problem) {
@@ -147,11 +184,10 @@ int run_test_arguments(TestArguments& arguments) {
     process::find_program(run.command.front(), ".", process::inherited_variables());
     code = launch::kExitNotSimulated;
     launch::catch_ending_signals(!run.debugger.empty());
-    const std::optional<int> outside_code = arguments.seeds != 0
-                                                ? launch::sweep_seeds(run, arguments.seeds, arguments.jobs)
-                                                : launch::run_with_build_tool(run);
-    code = outside_code ? *outside_code : launch::run_in_simulation(run);
-    if (code != 0 && !arguments.is_launched) launch::print_own_line("Repeat: " + repeat_line(run));
+    run.folder = arguments.launched_folder;
+    if (!run.folder.empty()) return launch::run_for_session(run);
+    code = launch::run_test_session(run, arguments.seeds, arguments.jobs);
+    if (code != 0) launch::print_own_line("Repeat: " + repeat_line(run));
   } catch (const process::Problem& problem) {
     launch::tell_user("The command " + problem.text(process::FrontEnd::test_command));
   } catch (const std::filesystem::filesystem_error& error) {
@@ -184,9 +220,12 @@ int run_test_command(std::vector<std::string> command_line) {
   }
   if (arguments.run.command.empty()) return refuse_test_usage(lacks_command);
   if (is_in_test_run()) {
-    if (!command_line.empty())
+    if (!arguments.folder_of_peers.empty()) {
+      if (!launch::start_peers(arguments.run, arguments.folder_of_peers)) return launch::kExitNotSimulated;
+    } else if (!command_line.empty()) {
       launch::tell_user("warning: '" + shell_line(command_line) +
                         "' has no effect below another 'wavetank test'.");
+    }
     launch::tell_user(replace_this_process(arguments.run.command));
     return launch::kExitNotFound;
   }

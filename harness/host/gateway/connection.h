@@ -9,8 +9,10 @@
 #include "harness/host/gateway/large_frames.h"
 #include "harness/host/gateway/portion.h"
 #include "harness/host/gateway/read_buffer.h"
+#include "harness/host/gateway/request_counter.h"
 #include "harness/host/gateway/tls.h"
 #include "harness/host/system/poller.h"
+#include "harness/host/system/test_run.h"
 #include "sim/network/byte_stream.h"
 
 namespace wt::harness {
@@ -85,6 +87,8 @@ class Connection final : public PollSource {
   bool hungry = false;      // on its list of those that send more than their portion
   bool sends_long = false;  // on its list of those that have more to send than one turn takes
   Portion portion;
+  const bool counts_requests = is_in_test_run();
+  RequestCounter requests;
   std::size_t counted_bytes = 0;  // of the queue, in the driver's sum of all
   std::size_t listener = 0;
 

@@ -121,6 +121,8 @@ void Driver::read_from(Connection& connection) {
   }
   for (Slice& piece : pieces_) {
     stats_.received_bytes += piece.size();
+    if (connection.counts_requests)
+      count_in_test_run(0, connection.requests.add({piece.data(), piece.size()}));
     inputs_.push_back({EntryKind::bytes, connection.id(), std::move(piece)});
   }
   pieces_.clear();

@@ -11,6 +11,7 @@
 #include "harness/host/session/agent.h"
 #include "harness/host/system/file_sink.h"
 #include "harness/host/system/shared_clock.h"
+#include "harness/host/system/test_run.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
@@ -24,6 +25,7 @@ namespace {
 
 void print_warning(const std::string& message) {
   std::fprintf(stderr, "wavetank: warning: %s\n", printable(message).c_str());
+  note_warning_in_test_run(printable(message));
 }
 
 }  // namespace
@@ -56,6 +58,7 @@ Status Session::begin() {
       print_warning(warning.message);
   });
   if (options_.clock != ClockMode::virtual_time) note_cluster_on_clock(this, true);
+  if (options_.clock == ClockMode::virtual_time) count_in_test_run(1, 0);
   RecorderOptions recorder;
   recorder.limit_bytes = options_.recording.limit_bytes;
   if (options_.recording.where == RecordingOptions::Where::memory) {

@@ -18,8 +18,19 @@
 // There, access() to this path begins a case, whose timing does not depend on earlier ones. Its name may
 // follow.
 #define WT_TEST_CASE_PATH WT_TEST_PATH "/case/"
+// access() to this path passes on the cluster's warning that follows, which the test runner may hide.
+#define WT_TEST_WARNING_PATH WT_TEST_PATH "/warning/"
 // The timers of a thread with this name do not show that a test gets anywhere.
 #define WT_CLUSTER_THREAD "wt:cluster"
+
+// The shim exports a function of this name without arguments. It returns a pointer to the TestCounts that all
+// processes of a test command share, or null.
+#define WT_TEST_COUNTS_FUNCTION "wavetank_test_counts_v1"
+
+struct TestCounts {
+  int64_t clusters;  // The shim itself adds those of WT_CLOCK_CLUSTER_FUNCTION.
+  int64_t requests;
+};
 
 struct ClockLink {
   // How far the shared clock is ahead of the machine's.

@@ -42,14 +42,6 @@ std::uintmax_t kept_limit_bytes() {
   return std::uintmax_t{limit_mib} << 20;
 }
 
-std::filesystem::path recordings_folder(const std::string& given, std::error_code& error) {
-  const std::string chosen = given.empty() ? environment_variable("WAVETANK_RECORDINGS") : given;
-  if (chosen.empty()) return private_folder("wavetank-recordings", error);
-  std::filesystem::path folder = absolute_path(chosen, error);
-  if (!error) std::filesystem::create_directories(folder, error);
-  return folder;
-}
-
 std::string kept_name_pattern(std::string_view name) {
   std::string pattern(kKeptPrefix);
   for (const char letter : name.empty() ? "test" : name.substr(0, kMaxKeptName_bytes))
@@ -87,6 +79,14 @@ std::error_code name_by_content(std::string& path, std::string_view bytes) {
 }
 
 }  // namespace
+
+std::filesystem::path recordings_folder(const std::string& given, std::error_code& error) {
+  const std::string chosen = given.empty() ? environment_variable("WAVETANK_RECORDINGS") : given;
+  if (chosen.empty()) return private_folder("wavetank-recordings", error);
+  std::filesystem::path folder = absolute_path(chosen, error);
+  if (!error) std::filesystem::create_directories(folder, error);
+  return folder;
+}
 
 StatusOr<std::string> save_recording(std::string_view bytes, std::string_view name,
                                      const std::string& folder) {

@@ -2,12 +2,16 @@
 // packages/node/wasm/recordings.js does the same for the WebAssembly module.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <string_view>
 
 #include "sim/kernel/status.h"
 
 namespace wt::harness {
+
+// Creates and returns the folder that save_recording() uses.
+std::filesystem::path recordings_folder(const std::string& given, std::error_code& error);
 
 // Writes a new file with `name` in its name, and returns its absolute path. Without `folder`, it goes to that
 // of WAVETANK_RECORDINGS, whose oldest recordings make room. An error is a clause.

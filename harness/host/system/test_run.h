@@ -9,6 +9,9 @@ bool is_in_test_run();
 // The timing of what follows depends only on the seed and the name.
 void begin_test_case(const std::string& name = "");
 void mark_cluster_thread();
+void note_warning_in_test_run(const std::string& text);
+// The summary of a sweep has these. The shim itself counts the clusters that share its clock.
+void count_in_test_run(int clusters, int requests);
 
 inline constexpr const char* kSearchInTestRun =
     "A search cannot run below 'wavetank test', because it needs the real clock and controls its own runs. "

@@ -1,4 +1,6 @@
 // What the clusters and the fixtures of a test command tell the shim. system/clock_link.h is their side.
+#include <sys/socket.h>
+
 #include "harness/host/system/clock_link.h"
 #include "shim.h"
 
@@ -49,10 +51,30 @@ static void begin_case(const char* name) {
   if (name[0] != 0) seed_entropy(name);
 }
 
+static bool has_new_listener(void) {
+  FOR_OBJECTS(socket) {
+    if (socket->kind == kind_free || socket->serial <= tree->test.peer_serial) continue;
+    if (socket->is_listening || (socket->type == SOCK_DGRAM && socket->is_bound)) return true;
+  }
+  return false;
+}
+
 bool serve_test_path(const char* path) {
+  if (is_same_text(path, WT_TEST_LISTENER_PATH)) return has_new_listener();
+  if (is_same_text(path, WT_TEST_PEER_PATH)) {
+    tree->test.peer_serial = ++tree->last_serial;
+    return me->is_peer = me->only_serves = true;
+  }
+  const char* warning = after_prefix(path, WT_TEST_WARNING_PATH);
+  if (warning != NULL) warn(problem_warning_of_cluster, 0, warning);
   const char* name = after_prefix(path, WT_TEST_CASE_PATH);
   if (name != NULL) begin_case(name);
-  return name != NULL || is_same_text(path, WT_TEST_PATH);
+  return name != NULL || warning != NULL || is_same_text(path, WT_TEST_PATH);
+}
+
+WT_INTERPOSE struct TestCounts* test_counts(void) __asm__(WT_TEST_COUNTS_FUNCTION);
+struct TestCounts* test_counts(void) {
+  return self != NULL && is_test() ? &tree->test.counts : NULL;
 }
 
 // --- the shared clock ---
@@ -72,6 +94,7 @@ void note_cluster(const void* address, bool is_running) {
     if (!is_running_cluster(slot)) free_slot = slot;
   }
   if (!is_running) return;
+  ++tree->test.counts.clusters;
   if (free_slot < 0) give_up(problem_limit, kMaxClusters, "clusters");
   tree->test.clusters[free_slot].pid = me->pid;
   tree->test.clusters[free_slot].address = address;

@@ -66,7 +66,9 @@ void post_text(enum ShimKind kind, const void* body, const char* text) {
 }
 
 void warn(enum ShimProblemKind problem, long number, const char* text) {
-  if (problem == problem_outside_file && is_test()) return;  // A test's files are meant to be real.
+  char named[128];
+  if (problem == problem_limit)
+    text = format_text(named, sizeof named, "%s (in the process '%s')", text, me->name);
   post_text(kShimProblem, &(struct ShimProblem){problem, me->pid, number}, text);
 }
 

@@ -121,6 +121,8 @@ void end_process(int status, enum ShimCause cause) {
   if (status != 0) offer_halt(halt_failure);
   for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) report_close(descriptor);
   if (me == first_process && is_test() && self->id != 0) outlive_children();
+  if (me == first_process && is_test())
+    POST(ShimCounts, tree->test.counts.clusters, tree->test.counts.requests);
   report_end(me, status, cause);
   if (me == first_process) {
     flush_channel();
@@ -292,7 +294,8 @@ static Process* copy_process(void) {
   child->pid = pid;
   child->parent = me;
   child->real_pid = child->status = child->parent_death_signal = child->fatal_signal = 0;
-  child->is_subreaper = child->only_serves = false;
+  child->is_subreaper = false;
+  child->only_serves = me->is_peer;
   child->vfork_caller = NULL;
   child->began_ns = tree->now_ns;
   child->cpu_ns = child->children_cpu_ns = 0;

@@ -10,7 +10,7 @@ void admit_debugger(void) {
 }
 
 void offer_halt(enum ShimHaltReason reason) {
-  if (is_test() && tree->tracer != 0) ASK(ShimHalt, reason, (int32_t)REAL(getpid, 0));
+  if (is_test() && !me->is_peer && tree->tracer != 0) ASK(ShimHalt, reason, (int32_t)REAL(getpid, 0));
 }
 
 WT_INTERPOSE const struct {

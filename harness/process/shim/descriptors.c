@@ -130,7 +130,13 @@ long on_dup(Call* call) {
   if (object == NULL || (has_target && (rlim_t)call->a[1].i >= me->descriptor_limit.rlim_cur)) return -EBADF;
   if (has_target && call->a[1].i >= kShimChannel) give_up(problem_limit, kShimChannel, "descriptors");
   if (has_target && call->a[1].i != call->a[0].i) report_close(call->a[1].i);
-  return attach_object(pass(call), object);
+  const long copy = pass(call);
+  // PostgreSQL measures its room by calling dup() up to its limit, which a parent such as a JVM has raised.
+  if (call->number == SYS_dup && (copy >= kShimChannel || copy == -EMFILE)) {
+    if (copy >= 0) REAL(close, copy);
+    return -EMFILE;
+  }
+  return attach_object(copy, object);
 }
 
 // --- controls ---

@@ -75,23 +75,46 @@ Object* new_incoming(Object* listener);
 // The name is that of a Unix socket, or empty. These return whether they have succeeded.
 bool connect_link(Object* socket, int port, const char* name);
 bool bind_port(Object* socket, int port, const char* name);
-void store_address(const Object* socket, bool is_of_peer, void* out, socklen_t* capacity);
+
 void on_link_message(const Message* message);
 Object* next_incoming(const Object* listener);
 void close_socket(Object* socket);
-long send_datagram(Object* socket, const Transfer* transfer);
+
 Handler on_socket, on_connect, on_bind, on_listen, on_accept, on_shutdown, on_socket_name;
+
+// --- addresses.c ---
+
+// Takes the address of a call on a TCP or UDP socket. Returns 0, or an error.
+long read_address(const Object* socket, const void* given, socklen_t size, uint32_t* address, int* port);
+void store_ip_address(const Object* socket, uint32_t address, int port, void* out, socklen_t* capacity);
+void store_address(const Object* socket, bool is_of_peer, void* out, socklen_t* capacity);
+bool is_local(uint32_t address);
+// Tells the user about an address that is not.
+bool is_reachable(uint32_t address, int port);
+bool addresses_overlap(uint32_t one, uint32_t other);
+// Returns the address, or for a wildcard the loopback address in the family of `other`.
+uint32_t without_wildcard(uint32_t address, uint32_t other);
+
+// --- datagrams.c ---
+
+enum { kDnsPort = 53 };
+// Returns the place for the bytes of a datagram from that address.
+char* add_datagram(Object* receiver, uint32_t address, int port, long size);
+long send_datagram(Object* socket, const Transfer* transfer);
 
 // --- loopback.c ---
 
 // The first two return whether they have succeeded.
 bool bind_on_loopback(Object* socket, int port);
 bool connect_on_loopback(Object* socket);
+// Returns the socket that takes a connection or a datagram of the sender, or null.
+Object* find_on_loopback(const Object* sender, uint32_t address, int port);
+int take_free_port(void);
 void close_on_loopback(Object* socket, bool is_abort);
 
 // --- names.c ---
 
-long answer_name_query(Object* socket, const Transfer* query);
+long answer_name_query(Object* socket, const Transfer* query, uint32_t server);
 
 // --- socket_options.c ---
 
@@ -168,6 +191,8 @@ Location visit(int folder, const char* path, int use);
 const char* virtual_path(const char* path);
 const char* link_of(long descriptor);
 const char* target_of(const char* link);
+// Tells the supervisor of a change that outlasts the run.
+void note_real_change(int folder, const char* path, bool is_new);
 void note_working_folder(void);
 Handler on_readlink, on_getcwd, on_chdir;
 
@@ -187,6 +212,10 @@ Handler on_inotify_init, on_inotify_add_watch, on_inotify_rm_watch;
 // --- overlay.c ---
 
 bool has_overlay(void);
+// Whether the process has WT_RUN_FOLDER.
+static inline bool sees_run_folder(void) {
+  return !is_test() || has_overlay();
+}
 // Leads to the run's copy if there is one, or if the use needs one.
 Location overlay(Location location, int folder, int use);
 // Returns the user's path for which a real path stands, or else its argument.
@@ -222,6 +251,8 @@ uint64_t hash_of_file(const struct stat* status);
 static inline bool has_virtual_times(enum Place place) {
   return place >= place_scratch || (place == place_outside && is_test());
 }
+// Replaces the real times of a file with those that the simulation has given it, if any.
+void recall_times(struct stat* status);
 // Gives a file of the run the virtual time. Without a path, `folder` is the file's own descriptor.
 void stamp_file(int folder, const char* path, bool is_new);
 // Does so for the folder that contains the path.

@@ -8,7 +8,7 @@
 
 #include "descriptors.h"
 
-// --- the times of a test command's files, which must keep their real ones for the user's build tool ---
+// --- the times of the user's files, which must keep their real ones for the user's build tool ---
 
 enum { kStampSlots = 1 << 14, kMostStamps = kStampSlots / 4 * 3 };
 
@@ -26,28 +26,29 @@ static Stamp* find_stamp(const struct stat* status) {
 }
 
 // A full table starts anew, because recent files matter most.
-static void remember_change(int folder, const char* path) {
+static void remember_times(int folder, const char* path, int flags, const struct timespec* times) {
   struct stat status;
-  if (REAL(newfstatat, folder, path == NULL ? "" : path, &status, AT_EMPTY_PATH) != 0) return;
+  if (REAL(newfstatat, folder, path == NULL ? "" : path, &status, AT_EMPTY_PATH | flags) != 0) return;
   if (tree->test.stamps == NULL) tree->test.stamps = allocate(kStampSlots * sizeof(Stamp));
   tree->test.stamp_count %= kMostStamps;
   if (tree->test.stamp_count == 0) memset(tree->test.stamps, 0, kStampSlots * sizeof(Stamp));
   Stamp* stamp = find_stamp(&status);
   tree->test.stamp_count += stamp->file == 0;
-  *stamp = (Stamp){hash_of_file(&status), to_ns(&status.st_mtim), tree->now_ns + tree->setup.boot_ns};
+  *stamp = (Stamp){hash_of_file(&status), to_ns(&status.st_mtim), times[0], times[1]};
 }
 
-static void recall_change(struct stat* status) {
+void recall_times(struct stat* status) {
   const Stamp* stamp = tree->test.stamps == NULL ? NULL : find_stamp(status);
-  if (stamp != NULL && stamp->file != 0 && stamp->real_ns == to_ns(&status->st_mtim))
-    status->st_atim = status->st_ctim = status->st_mtim = to_timespec(stamp->virtual_ns);
+  if (stamp == NULL || stamp->file == 0 || stamp->real_ns != to_ns(&status->st_mtim)) return;
+  status->st_atim = stamp->accessed;
+  status->st_ctim = status->st_mtim = stamp->modified;
 }
 
 // --- times ---
 
 void stamp_file(int folder, const char* path, bool is_new) {
   if (is_test()) {
-    remember_change(folder, path);
+    remember_times(folder, path, 0, (struct timespec[]){wall_time(), wall_time()});
     return;
   }
   const struct timespec times[] = {is_new ? wall_time() : (struct timespec){0, UTIME_OMIT}, wall_time()};
@@ -93,6 +94,30 @@ static void give_virtual_times(struct stat* status, int folder, const char* path
                         : to_timespec(tree->setup.boot_ns);
 }
 
+// A build tool would ignore each edit before a time in the future. The clock may also start in the past.
+static bool may_be_virtual_time(const struct timespec* time) {
+  struct timespec real_now;
+  REAL(clock_gettime, CLOCK_REALTIME, &real_now);
+  if (!is_valid_time(time)) return false;
+  return time->tv_sec > real_now.tv_sec || to_ns(time) > to_ns(&real_now) ||
+         (to_ns(time) >= tree->setup.boot_ns && to_ns(time) <= tree->setup.boot_ns + tree->now_ns);
+}
+
+static long set_times_of_real_file(int folder, const char* path, struct timespec* times, int flags) {
+  struct stat before = {0};
+  REAL(newfstatat, folder, path == NULL ? "" : path, &before, AT_EMPTY_PATH | flags);
+  recall_times(&before);
+  struct timespec real[2];
+  for (int i = 0; i < COUNT_OF(real); ++i) {
+    real[i] = may_be_virtual_time(&times[i]) ? (struct timespec){0, UTIME_NOW} : times[i];
+    if (times[i].tv_nsec == UTIME_NOW) times[i] = wall_time();
+    if (times[i].tv_nsec == UTIME_OMIT) times[i] = i == 0 ? before.st_atim : before.st_mtim;
+  }
+  const long result = REAL(utimensat, folder, path, real, flags);
+  if (result == 0) remember_times(folder, path, flags, times);
+  return result;
+}
+
 long on_set_times(Call* call) {
   const bool is_at = call->number == SYS_utimensat || call->number == SYS_futimesat;
   const int folder = is_at ? call->a[0].i : AT_FDCWD;
@@ -106,6 +131,7 @@ long on_set_times(Call* call) {
       folder, path == NULL ? "" : path,
       use_change | use_attributes | (follows ? 0 : use_link_itself) | (may_be_empty ? use_descriptor : 0));
   if (location.is_settled) return location.result;
+  const bool is_real = location.place == place_outside || is_test();
   struct timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
   for (int i = 0; i < COUNT_OF(times); ++i) {
     if (given != NULL && call->number == SYS_utime) {
@@ -114,13 +140,14 @@ long on_set_times(Call* call) {
       times[i] = ((const struct timespec*)given)[i];  // A timeval has the same layout.
       if (call->number != SYS_utimensat) times[i].tv_nsec *= kMicrosecond_ns;
     }
-    if (times[i].tv_nsec == UTIME_NOW && location.place != place_outside) times[i] = wall_time();
+    if (times[i].tv_nsec == UTIME_NOW && !is_real) times[i] = wall_time();
   }
-  const long result = REAL(utimensat, folder, path == NULL && location.path[0] == 0 ? NULL : location.path,
-                           times, call->number == SYS_utimensat ? call->a[3].i : 0);
+  const char* file = path == NULL && location.path[0] == 0 ? NULL : location.path;
+  const int flags = call->number == SYS_utimensat ? call->a[3].i : 0;
+  const long result = is_real ? set_times_of_real_file(folder, file, times, flags)
+                              : REAL(utimensat, folder, file, times, flags);
   if (result == 0) report_file_event(folder, location.path, IN_ATTRIB);
-  if (result == 0 && is_test() && times[1].tv_nsec == UTIME_NOW) remember_change(folder, location.path);
-  if (result == 0 && path != NULL && location.place == place_outside) warn(problem_outside_file, 0, path);
+  if (result == 0 && path != NULL && location.place == place_outside) note_real_change(folder, path, false);
   return result;
 }
 
@@ -153,8 +180,9 @@ static long status_of(int folder, const char* path, int flags, struct stat* stat
   if ((int)status->st_gid == tree->real_user_group) status->st_gid = me->effective_user_group;
   if (object != NULL && object->kind > kind_entropy) {
     describe_object(object, status);
-  } else if (is_test() && location.place != place_machine) {
-    recall_change(status);
+  } else if (location.place == place_outside || (is_test() && location.place != place_machine)) {
+    recall_times(status);
+    if (location.place != place_outside) take_inode_of_original(status);
   } else if (location.place >= place_scratch) {
     give_virtual_times(status, folder, location.path, flags);
     take_inode_of_original(status);

@@ -148,7 +148,8 @@ long call_with_paths(Call* call, const Paths* paths, Handler* handler) {
   if (is_vain_chmod(call, first_folder, first)) return 0;
   const char *first_path = first->p, *path = last->p;
   const int use = use_of(call, paths, false);
-  const bool is_effect = paths->change >= 0 && announce_path(paths->change, last_folder, path, use);
+  const bool is_effect =
+      paths->change >= 0 && !is_test() && announce_path(paths->change, last_folder, path, use);
   const Location source = visit(first_folder, first_path, last == first ? use : use_of(call, paths, true));
   const Location target = last == first ? source : visit(last_folder, path, use);
   first->p = (void*)source.path;
@@ -163,9 +164,10 @@ long call_with_paths(Call* call, const Paths* paths, Handler* handler) {
     if (paths->change == change_rename) stamp_after(paths->change, first_folder, &source);
     if ((event & IN_MOVED_TO) != 0) report_file_event(first_folder, source.path, event ^ IN_MOVE);
     if (event != 0) report_file_event(last_folder, target.path, event);
-    if (target.place == place_outside) warn(problem_outside_file, 0, path);
+    if (target.place == place_outside)
+      note_real_change(last_folder, path, (use & (use_new_entry | use_creation)) != 0);
     if (paths->change == change_rename && source.place == place_outside)
-      warn(problem_outside_file, 0, first_path);
+      note_real_change(first_folder, first_path, false);
   }
   if (is_effect) conclude_change();
   return result;
@@ -196,7 +198,7 @@ long on_file_attributes(Call* call) {
 // The kernel must be able to follow a link into the run's folder.
 long on_symlink(Call* call) {
   const char* target = call->a[0].p;
-  if (target != NULL && !is_test() && after_prefix(target, WT_RUN_FOLDER "/") != NULL) {
+  if (target != NULL && sees_run_folder() && after_prefix(target, WT_RUN_FOLDER "/") != NULL) {
     static char real_target[PATH_MAX];
     call->a[0].p =
         join_text(real_target, sizeof real_target, tree->paths.folder, after_prefix(target, WT_RUN_FOLDER));
@@ -264,7 +266,7 @@ static int use_of_opening(const char* path, int flags) {
       is_same_text(path, "/dev/null"))
     return use;
   const bool is_log = (flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == (O_WRONLY | O_APPEND) && path[0] == '/' &&
-                      is_value_of_variable(path) && !has_looked(path, look_content);
+                      !is_test() && is_value_of_variable(path) && !has_looked(path, look_content);
   return use | use_change | (is_log ? use_log : 0) | ((flags & O_CREAT) != 0 ? use_creation : 0) |
          ((flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL) ? use_new_entry : 0);
 }
@@ -311,7 +313,7 @@ long on_open(Call* call) {
   if (!exists || (flags & O_TRUNC) != 0)
     report_file_event((int)descriptor, "", exists ? IN_MODIFY : IN_CREATE);
   if (location.place == place_outside && (!exists || !S_ISCHR(status.st_mode)))
-    warn(problem_outside_file, 0, path);
+    note_real_change(folder, path, !exists);
   if (!has_virtual_times(location.place)) return descriptor;
   if (!exists || (flags & O_TRUNC) != 0) stamp_file((int)descriptor, NULL, !exists);
   if (!exists) stamp_parent(folder, location.path);
@@ -356,7 +358,7 @@ long on_file_write(Call* call) {
   if (file == NULL) return -EBADF;
   if (file->kind > kind_entropy) return call->number == SYS_ftruncate ? -EINVAL : -ESPIPE;
   const enum Place place = file->place;
-  const bool is_effect = place == place_folder || file->is_side_file;
+  const bool is_effect = (place == place_folder && !is_test()) || file->is_side_file;
   const int error = is_effect ? announce_write(call, file) : 0;
   if (error != 0) return -error;
   if (call->number == SYS_fallocate && call->a[1].i == 0 && tree->is_instance)

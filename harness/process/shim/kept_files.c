@@ -164,6 +164,7 @@ static const char* copy_of_open_file(int descriptor) {
 
 // Of the processes that have shared an exclusive lock, the first keeps it.
 void follow_copies(void) {
+  if (!has_overlay()) return;
   const char* folder = copy_of_folder("/proc/self/cwd");
   if (folder != NULL) REAL(chdir, folder);
   lock_count = 0;

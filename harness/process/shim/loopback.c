@@ -1,4 +1,4 @@
-// TCP between the processes of a test command. They are all one tree, so a connection is a plain pair of
+// The ports of a test command. Its processes are all one tree, so a connection is a plain pair of
 // sockets.
 #include <netinet/in.h>
 
@@ -7,9 +7,8 @@
 // These are Linux's ephemeral ports.
 enum { kFirstFreePort = 32768, kFreePorts = 28232 };
 
-static bool covers(const Object* socket, uint32_t address, int port) {
-  return socket->kind == kind_tcp && socket->port == port &&
-         (socket->address == INADDR_ANY || address == INADDR_ANY || socket->address == address);
+static bool covers(const Object* socket, enum Kind kind, uint32_t address, int port) {
+  return socket->kind == kind && socket->port == port && addresses_overlap(socket->address, address);
 }
 
 static bool both_have(const Object* one, const Object* other, int option) {
@@ -17,11 +16,11 @@ static bool both_have(const Object* one, const Object* other, int option) {
 }
 
 // A port is not given out again soon, or the leftover clients of one case would reach the next one's cluster.
-static int take_free_port(void) {
+int take_free_port(void) {
   for (;;) {
     const int port = (int)(kFirstFreePort + tree->test.ports_taken++ % kFreePorts);
     bool is_used = false;
-    FOR_OBJECTS(other) is_used |= covers(other, INADDR_ANY, port);
+    FOR_OBJECTS(other) is_used |= other->kind != kind_free && other->port == port;
     if (!is_used) return port;
   }
 }
@@ -29,7 +28,7 @@ static int take_free_port(void) {
 bool bind_on_loopback(Object* socket, int port) {
   if (port == 0) port = take_free_port();
   FOR_OBJECTS(other) {
-    if (other == socket || !other->is_bound || !covers(other, socket->address, port)) continue;
+    if (other == socket || !other->is_bound || !covers(other, socket->kind, socket->address, port)) continue;
     if (!both_have(socket, other, SO_REUSEPORT) &&
         (other->is_listening || !both_have(socket, other, SO_REUSEADDR)))
       return false;
@@ -38,14 +37,21 @@ bool bind_on_loopback(Object* socket, int port) {
   return socket->is_bound = true;
 }
 
-bool connect_on_loopback(Object* socket) {
-  Object* listener = NULL;
-  uint64_t listeners = 0;
+Object* find_on_loopback(const Object* sender, uint32_t address, int port) {
+  Object* found = NULL;
+  uint64_t count = 0;
   FOR_OBJECTS(other) {
-    if (!other->is_listening || !covers(other, socket->peer_address, socket->peer_port)) continue;
-    if (++listeners == 1 || draw_for_running_thread() % listeners == 0) listener = other;
+    if (!covers(other, sender->kind, address, port)) continue;
+    const bool admits = other->kind == kind_tcp ? other->is_listening
+                                                : other->peer_port == 0 || other->peer_port == sender->port;
+    if (admits && (++count == 1 || draw_for_running_thread() % count == 0)) found = other;
   }
-  // The supervisor refuses it too, but can tell the user why.
+  return found;
+}
+
+bool connect_on_loopback(Object* socket) {
+  Object* listener = find_on_loopback(socket, socket->peer_address, socket->peer_port);
+  // The supervisor lets only a build tool's link out, but can tell the user why it refuses the others.
   if (listener == NULL) return connect_link(socket, socket->peer_port, "");
   if (!socket->is_bound) socket->port = take_free_port();
   Object* other = new_incoming(listener);

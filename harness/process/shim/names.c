@@ -1,5 +1,5 @@
 // The name server. A name without a dot is that of a container in a compose file, and all of those are here.
-// A test command has no containers, and may expect a lookup to fail.
+// A test command without peers has no containers, and may expect a lookup to fail.
 #include "descriptors.h"
 
 enum { kHeader_bytes = 12, kLongestName_bytes = 255, kTypeAndClass_bytes = 4, kAddressType = 1 };
@@ -10,11 +10,11 @@ static bool is_local_name(const char* name) {
     if (is_same_text(name, ".localhost") || is_same_text(name, ".docker.internal")) return true;
     has_dot |= *name == '.';
   }
-  return !has_dot && !is_test();
+  return !has_dot && (!is_test() || tree->test.peer_serial != 0);
 }
 
 // The format is that of RFC 1035, section 4.1. Any question but that for an IPv4 address gets no record.
-long answer_name_query(Object* socket, const Transfer* query) {
+long answer_name_query(Object* socket, const Transfer* query, uint32_t server) {
   static const char kRecord[] = {
       (char)0xc0, kHeader_bytes, 0, kAddressType, 0, 1, 0, 0, 1, 0, 0, 4, 127, 0, 0, 1};
   char packet[kHeader_bytes + kLongestName_bytes + 1 + kTypeAndClass_bytes + sizeof kRecord] = {0};
@@ -34,8 +34,6 @@ long answer_name_query(Object* socket, const Transfer* query) {
   long size = type + kTypeAndClass_bytes - packet;
   memcpy(packet + size, kRecord, sizeof kRecord);
   if (has_record) size += sizeof kRecord;
-  add_parcel(socket, socket, &(struct msghdr){0}, size);
-  memcpy(extend_buffer(&socket->input, size), packet, size);
-  mark_changed(socket);
+  memcpy(add_datagram(socket, server, kDnsPort, size), packet, size);
   return query->size;
 }

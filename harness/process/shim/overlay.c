@@ -29,7 +29,7 @@ static const char* among_logs(const char* path) {
 }
 
 bool has_overlay(void) {
-  return tree->paths.logs[0] != 0;
+  return tree->paths.logs[0] != 0 && (!tree->setup.has_real_files || me->is_peer);
 }
 
 static bool has_claims(void) {
@@ -37,7 +37,7 @@ static bool has_claims(void) {
 }
 
 static bool has_logs(void) {
-  return REAL(faccessat, AT_FDCWD, tree->paths.logs, F_OK) == 0;
+  return !is_test() && REAL(faccessat, AT_FDCWD, tree->paths.logs, F_OK) == 0;
 }
 
 static enum Layer layer_without_claims(const char* path) {
@@ -342,6 +342,7 @@ void take_status_of_merged_folder(int folder, const char* path, struct stat* sta
   if (layer_of(path) != layer_merged ||
       REAL(newfstatat, AT_FDCWD, in_run(WT_OVERLAY_COPIES, path), &of_copy) != 0)
     return;
+  recall_times(&of_copy);
   status->st_mtim = status->st_ctim = of_copy.st_mtim;
   status->st_nlink = 1;  // As in overlayfs, this tells `find` not to count on the number of subfolders.
   if (!is_own(status)) return;

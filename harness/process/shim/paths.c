@@ -96,7 +96,7 @@ static Location locate_device(const char* path, const char* device) {
   }
   if (below(device, "/fd") != NULL) return locate_in_process(me, device);
   const char* shared = below(device, "/shm");
-  if (shared == NULL || is_test()) return (Location){.path = path, place_outside, -1};
+  if (shared == NULL || !sees_run_folder()) return (Location){.path = path, place_outside, -1};
   tree->resists_freezing = true;
   return (Location){.path = format_text(next_buffer(), kBuffer_bytes, "%s/" WT_SHARED_MEMORY_FOLDER "%s",
                                         tree->paths.folder, shared),
@@ -126,7 +126,7 @@ Location locate(int folder, const char* path) {
     if (place != place_machine || base == NULL || path[0] == 0) return (Location){.path = path, place, -1};
     path = format_text(joined, sizeof joined, "%s/%s", base->name, path);
   }
-  const char* rest = is_test() ? NULL : below(path, WT_RUN_FOLDER);
+  const char* rest = sees_run_folder() ? below(path, WT_RUN_FOLDER) : NULL;
   if (rest == NULL) rest = below(path, tree->paths.folder);
   if (rest != NULL) return in_folder(tree->paths.folder, rest, place_in_run(rest));
   if ((rest = below(path, "/dev")) != NULL) return locate_device(path, rest);
@@ -165,6 +165,17 @@ Location visit(int folder, const char* path, int use) {
       ((use & use_change) != 0 || (locate(folder, path).place >= place_scratch && !is_harmless_look(path))))
     become_instance();
   return overlay(locate(folder, path), folder, use);
+}
+
+void note_real_change(int folder, const char* path, bool is_new) {
+  static char whole[2 * PATH_MAX];
+  if (!is_test()) {
+    warn(problem_outside_file, 0, path);
+    return;
+  }
+  const char* base = path[0] == '/' ? "" : target_of(folder == AT_FDCWD ? "/proc/self/cwd" : link_of(folder));
+  post_text(kShimTouched, &(struct ShimTouched){is_new},
+            format_text(whole, sizeof whole, "%s/%s", base, path));
 }
 
 void note_working_folder(void) {

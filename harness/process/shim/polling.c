@@ -48,7 +48,7 @@ uint32_t events_of(const Object* object) {
     case kind_watcher:
       return unread(object) > 0 ? POLLIN : 0;
     case kind_udp:
-      return POLLOUT | (unread(object) > 0 ? POLLIN : 0);
+      return POLLOUT | (object->parcels != NULL || object->input_ended ? POLLIN : 0);
     case kind_output:
       return POLLOUT;
     default:

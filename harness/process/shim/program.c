@@ -181,9 +181,23 @@ bool is_value_of_variable(const char* text) {
   return false;
 }
 
+// The launcher does not get its variable, so that it is not launched in turn.
+static void pass_to_launcher(char** arguments, char** environment) {
+  for (char** variable = environment; *variable != NULL; ++variable) {
+    char* path = (char*)after_prefix(*variable, WT_LAUNCHER_VARIABLE "=");
+    if (path == NULL) continue;
+    *variable = environment[0];
+    arguments[-1] = path;  // That is the place of their count.
+    fail_loading(-REAL(execve, path, arguments - 1, environment + 1));
+  }
+}
+
 __attribute__((constructor)) static void start_shim(int count, char** arguments, char** environment) {
   first_environment = environment;
-  if (REAL(fcntl, kShimChannel, F_GETFD) < 0) return;
+  if (REAL(fcntl, kShimChannel, F_GETFD) < 0) {
+    pass_to_launcher(arguments, environment);
+    return;
+  }
   find_auxiliary_vector(environment);
   adopt_gate_of_loader();
   if (fix_addresses(arguments, environment)) {

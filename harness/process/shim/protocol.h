@@ -18,6 +18,12 @@
 #define WT_TREE_ADDRESS 0x7e9000000000
 // The loader lies behind that memory. shim.cmake reads this line.
 #define WT_LOADER_ADDRESS 0x7e9080000000
+// Outside the simulation, a program that has the shim preloaded gives its command line to this launcher.
+#define WT_LAUNCHER_VARIABLE "WAVETANK_LAUNCHER"
+// access() to the first path makes a process and its later children peers of the test command. The second
+// exists once a server listens that is younger than the last such call.
+#define WT_TEST_PEER_PATH "/proc/wavetank/peer"
+#define WT_TEST_LISTENER_PATH "/proc/wavetank/listener"
 #define WT_KERNEL_RELEASE "6.1.0"
 
 enum {
@@ -204,6 +210,17 @@ struct ShimPrint {
   int32_t descriptor;
 };
 
+// A test command has changed the real file whose absolute path is the payload, or has opened it for writing.
+struct ShimTouched {
+  int32_t is_new;
+};
+
+// It precedes the end of a test command.
+struct ShimCounts {
+  int64_t clusters;
+  int64_t requests;
+};
+
 // What follows happens at this time, which is before the horizon.
 struct ShimAhead {
   int64_t time_ns;
@@ -232,6 +249,8 @@ enum ShimProblemKind {
   problem_unknown_host,
   problem_unreachable_host,
   problem_absent_docker,
+  problem_lost_datagram,
+  problem_warning_of_cluster,
   problem_clock_moved,
   problem_clock_kept,
 };
@@ -317,7 +336,8 @@ struct ShimSetup {
   int32_t pid;
   int32_t last_fork;  // See ShimTooLate. 0 stands for none.
   enum ShimLoad load;
-  int32_t wait_limit_s;  // See ShimStuck.
+  int32_t wait_limit_s;    // See ShimStuck.
+  int64_t has_real_files;  // Only the peers of the test command use the overlay.
 };
 
 struct ShimPaths {
@@ -420,7 +440,7 @@ struct ShimReap {
 // clang-format off
 #define WT_SHIM_MESSAGES(X) \
   X(ShimHello) X(ShimExec) X(ShimIdle) X(ShimConnect) X(ShimBind) X(ShimSend) X(ShimChange) X(ShimChanged) \
-  X(ShimReadCopy) X(ShimWait) X(ShimRead) X(ShimHalt) X(ShimStuck) X(ShimPrint) \
+  X(ShimReadCopy) X(ShimWait) X(ShimRead) X(ShimHalt) X(ShimStuck) X(ShimPrint) X(ShimTouched) X(ShimCounts) \
   X(ShimWork) X(ShimListen) X(ShimUnbind) X(ShimOutput) X(ShimAhead) X(ShimProblem) X(ShimBusy) \
   X(ShimGrown) X(ShimClaim) X(ShimAppend) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
   X(ShimShutdown) X(ShimClose) X(ShimConsumed) X(ShimSetup) X(ShimProgram) X(ShimConnected) X(ShimBound) \

@@ -20,7 +20,8 @@ static bool is_emulated(int level, int name) {
                                TCP_KEEPINTVL,    TCP_KEEPCNT,  TCP_DEFER_ACCEPT, TCP_QUICKACK,
                                TCP_USER_TIMEOUT, TCP_FASTOPEN, TCP_NOTSENT_LOWAT};
   if (level == SOL_SOCKET) return is_among(name, kOfSocket, COUNT_OF(kOfSocket));
-  return level == IPPROTO_TCP ? is_among(name, kOfTcp, COUNT_OF(kOfTcp)) : level == IPPROTO_IP;
+  return level == IPPROTO_TCP ? is_among(name, kOfTcp, COUNT_OF(kOfTcp))
+                              : level == IPPROTO_IP || level == IPPROTO_IPV6;
 }
 
 static void note_unknown_option(int level, int name) {
@@ -57,6 +58,7 @@ static int take_number(Object* socket, int level, int name) {
     case SO_TYPE:
       return socket->type;
     case SO_DOMAIN:
+      if (socket->is_ipv6) return AF_INET6;
       return socket->kind == kind_unix ? AF_UNIX : (socket->kind == kind_netlink ? AF_NETLINK : AF_INET);
     case SO_PROTOCOL:
       return socket->kind == kind_tcp ? IPPROTO_TCP : (socket->kind == kind_udp ? IPPROTO_UDP : 0);

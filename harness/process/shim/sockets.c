@@ -1,4 +1,4 @@
-// Sockets. The machine has only IPv4 on loopback, and each TCP connection of a service is a link through the
+// Sockets. The machine has only loopback, and each TCP connection of a service is a link through the
 // supervisor.
 #include <linux/netlink.h>
 #include <netinet/in.h>
@@ -6,7 +6,7 @@
 
 #include "descriptors.h"
 
-enum { kDnsPort = 53, kFirstClientPort = 50000, kClientPorts = 15000 };
+enum { kFirstClientPort = 50000, kClientPorts = 15000 };
 // These are about what Linux takes by default from a writer whose peer does not read.
 enum { kTcpCapacity_bytes = 2560 << 10, kUnixCapacity_bytes = 208 << 10 };
 
@@ -28,53 +28,6 @@ Object* new_socket(enum Kind kind, int type) {
   return socket;
 }
 
-// --- addresses ---
-
-void store_address(const Object* socket, bool is_of_peer, void* out, socklen_t* capacity) {
-  if (out == NULL) return;
-  if (socket->kind == kind_unix) {
-    store_unix_address(is_of_peer ? socket->peer_name : socket->name, out, capacity);
-    return;
-  }
-  const struct sockaddr_nl kernel = {.nl_family = AF_NETLINK, .nl_pid = is_of_peer ? 0 : me->pid};
-  const struct sockaddr_in internet = {AF_INET,
-                                       htons(is_of_peer ? socket->peer_port : socket->port),
-                                       {htonl(is_of_peer ? socket->peer_address : socket->address)},
-                                       {0}};
-  const bool is_netlink = socket->kind == kind_netlink;
-  const socklen_t size = is_netlink ? sizeof kernel : sizeof internet;
-  memcpy(out, is_netlink ? (const void*)&kernel : &internet, smaller(*capacity, size));
-  *capacity = size;
-}
-
-static bool is_local(uint32_t address) {
-  return address == INADDR_ANY || address >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
-}
-
-// A test may well expect the error.
-static bool is_reachable(uint32_t address, int port) {
-  if (is_local(address)) return true;
-  if (!is_test()) give_up(problem_address, (long)address << 16 | port, "");
-  warn(problem_unreachable_host, (long)address << 16 | port, "");
-  return false;
-}
-
-long send_datagram(Object* socket, const Transfer* transfer) {
-  const struct sockaddr_in* to = transfer->header->msg_name;
-  const int port = to == NULL ? socket->peer_port : ntohs(to->sin_port);
-  const uint32_t address = to == NULL ? socket->peer_address : ntohl(to->sin_addr.s_addr);
-  if (port == kDnsPort) {
-    socket->peer_address = address;  // The response comes from there.
-    socket->peer_port = port;
-    return answer_name_query(socket, transfer);
-  }
-  if (!is_reachable(address, port)) return -ENETUNREACH;
-  // Before version 15, PostgreSQL sends itself a datagram, and after an error does without its statistics.
-  if (port == socket->port && is_same_text(me->name, "postgres")) return -EPERM;
-  warn(problem_datagram, port, "");
-  return transfer->size;
-}
-
 // --- links ---
 
 Object* new_incoming(Object* listener) {
@@ -84,6 +37,7 @@ Object* new_incoming(Object* listener) {
   socket->options = listener->options;
   socket->capacity_bytes = listener->capacity_bytes;
   socket->port = listener->port;
+  socket->is_ipv6 = listener->is_ipv6;
   socket->address = listener->address == INADDR_ANY ? INADDR_LOOPBACK : listener->address;
   socket->peer_address = INADDR_LOOPBACK;
   memcpy(socket->name, listener->name, sizeof socket->name);
@@ -182,19 +136,17 @@ long on_socket(Call* call) {
     return open_object(new_socket(kind_netlink, type), flags);
   // Every resolver tries IPv6, which a kernel may lack as well.
   if (family != AF_INET && family != AF_INET6) warn(problem_ignored_argument, family, "the address family");
-  if (family != AF_INET) return -EAFNOSUPPORT;
-  if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP))
-    return open_object(new_socket(kind_tcp, type), flags);
-  if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP))
-    return open_object(new_socket(kind_udp, type), flags);
+  if (family != AF_INET && (family != AF_INET6 || !is_test())) return -EAFNOSUPPORT;
+  const bool is_tcp = type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP);
+  if (is_tcp || (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP))) {
+    Object* socket = new_socket(is_tcp ? kind_tcp : kind_udp, type);
+    socket->is_ipv6 = family == AF_INET6;
+    socket->address = socket->is_ipv6 ? kAnyOfBothFamilies : INADDR_ANY;
+    return open_object(socket, flags);
+  }
   // Go tries multipath TCP first.
   if (protocol != IPPROTO_MPTCP) warn(problem_ignored_argument, protocol, "the socket protocol");
   return -EPROTONOSUPPORT;
-}
-
-static long check_address(const Call* call) {
-  if ((socklen_t)call->a[2].i < sizeof(struct sockaddr_in)) return -EINVAL;
-  return ((const struct sockaddr*)call->a[1].p)->sa_family == AF_INET ? 0 : -EAFNOSUPPORT;
 }
 
 long on_connect(Call* call) {
@@ -202,16 +154,22 @@ long on_connect(Call* call) {
   const struct sockaddr_in* address = call->a[1].p;
   if (socket == NULL) return no_socket(call);
   if (socket->kind == kind_unix) return connect_unix(socket, address, call->a[2].i);
+  if (socket->kind == kind_udp && address->sin_family == AF_UNSPEC) socket->peer_port = 0;
   if (socket->kind == kind_netlink || address->sin_family == AF_UNSPEC) return 0;
-  if (check_address(call) != 0) return check_address(call);
+  uint32_t host = 0;
+  int port = 0;
+  const long result = read_address(socket, address, call->a[2].i, &host, &port);
+  if (result != 0) return result;
   if (socket->is_connected || socket->is_listening) return -EISCONN;
   const int error = socket->error;
   socket->error = 0;
   if (error != 0) return -error;
-  socket->peer_address =
-      address->sin_addr.s_addr == INADDR_ANY ? INADDR_LOOPBACK : ntohl(address->sin_addr.s_addr);
-  socket->peer_port = ntohs(address->sin_port);
-  if (socket->address == INADDR_ANY) socket->address = INADDR_LOOPBACK;
+  socket->peer_address = without_wildcard(host, host);
+  socket->peer_port = port;
+  // A socket that was refused in one family may try the other.
+  if (!socket->is_bound) socket->address = INADDR_ANY;
+  socket->address = without_wildcard(socket->address, host);
+  if (socket->kind == kind_udp && socket->port == 0 && is_test()) socket->port = take_free_port();
   if (socket->kind == kind_udp) return 0;
   if (!is_reachable(socket->peer_address, socket->peer_port)) return -ENETUNREACH;
   socket->input_ended = socket->output_ended = false;
@@ -230,11 +188,13 @@ long on_bind(Call* call) {
   if (socket->is_bound) return -EINVAL;
   if (socket->kind == kind_unix) return bind_unix(socket, address, call->a[2].i);
   if (socket->kind == kind_netlink) return 0;
-  if (check_address(call) != 0) return check_address(call);
-  if (socket->kind == kind_tcp && !is_local(ntohl(address->sin_addr.s_addr))) return -EADDRNOTAVAIL;
-  socket->address = ntohl(address->sin_addr.s_addr);
-  const int port = ntohs(address->sin_port);
-  if (socket->kind == kind_tcp) return bind_port(socket, port, "") ? 0 : -EADDRINUSE;
+  uint32_t host = 0;
+  int port = 0;
+  const long result = read_address(socket, address, call->a[2].i, &host, &port);
+  if (result != 0) return result;
+  if (socket->kind == kind_tcp && !is_local(host)) return -EADDRNOTAVAIL;
+  socket->address = host;
+  if (socket->kind == kind_tcp || is_test()) return bind_port(socket, port, "") ? 0 : -EADDRINUSE;
   socket->port = port != 0 ? port : (int)(kFirstClientPort + socket->serial % kClientPorts);
   socket->is_bound = true;
   return 0;

@@ -41,7 +41,8 @@ int64_t fire_timers(void) {
 bool has_foreground_timer(void) {
   bool has_one = false;
   FOR_PROCESSES(process) {
-    for (int id = 0; id < kMaxTimers; ++id) has_one |= process->timers[id].timer.due_ns != 0;
+    for (int id = 0; id < kMaxTimers && !process->is_peer; ++id)
+      has_one |= process->timers[id].timer.due_ns != 0;
   }
   FOR_OBJECTS(object)
   has_one |= object->kind == kind_timer && object->timer.due_ns != 0 && !object->timer.is_background;

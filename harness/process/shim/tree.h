@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/resource.h>
 
+#include "harness/host/system/clock_link.h"
 #include "harness/process/shim/protocol.h"
 #include "processor.h"
 
@@ -49,11 +50,19 @@ typedef struct {
   bool is_background;  // See Thread::is_background.
 } Timer;
 
+// An address is one of IPv4, or one of these, which IPv4 reserves. The first is "::" without IPV6_V6ONLY.
+#define kAnyOfBothFamilies 0xf0000000U
+#define kAnyOfIpv6 0xf0000001U
+#define kLoopbackOfIpv6 0xf0000002U
+#define kOtherHostOfIpv6 0xf0000003U
+
 // A part of a socket's input that is a packet, or that descriptors came with.
 typedef struct Parcel {
   struct Parcel* next;
   long position, size;  // The position counts all bytes that the socket has ever received.
   char sender[kName_bytes];
+  uint32_t sender_address;
+  int sender_port;
   long count;
   struct Object* objects[];
 } Parcel;
@@ -81,7 +90,8 @@ typedef struct Object {
   long consumed_bytes;
   long capacity_bytes;  // A writer waits once so much of its output is unread.
   long sent_bytes;      // What the other end of a link between instances has yet to read.
-  Parcel* parcels;
+  Parcel *parcels, *last_parcel;
+  long parcel_count;
   struct Object* peer;      // The other end of a pipe or a socket, unless it has a link.
   struct Object* listener;  // It has yet to accept this connection.
   long serial;              // It grows with each bind and each incoming connection.
@@ -90,6 +100,7 @@ typedef struct Object {
   long link;
   int port, peer_port;
   uint32_t address, peer_address;
+  bool is_ipv6;
   Options options;
   enum Place place;
   bool is_written;               // The file is open for writing.
@@ -134,7 +145,8 @@ typedef struct Process {
   int baton;     // A real futex, which is 1 once the process may run.
   bool is_lost;  // The real process has ended without a word, with `status`.
   bool is_zombie, is_stopped, is_subreaper;
-  bool only_serves;           // It is `wavetank serve` below a test command.
+  bool only_serves;  // It is `wavetank serve` or a peer of a test command.
+  bool is_peer;
   bool has_own_program;       // It or an ancestor has replaced the program of the first process.
   int signal_after_children;  // A shell has passed this signal on, and gets it once its children have ended.
   bool is_lent;               // Its kernel thread waits in a real vfork.
@@ -216,10 +228,11 @@ typedef struct {
   bool is_removed;
 } Segment;
 
-// When a test command last changed a real file.
+// The times that the simulation has given a real file.
 typedef struct {
   uint64_t file;  // The hash of its device and its inode. A free slot has 0.
-  int64_t real_ns, virtual_ns;
+  int64_t real_ns;
+  struct timespec accessed, modified;  // These are virtual.
 } Stamp;
 
 enum { kMaxClusters = 256, kEntropies = 67 };
@@ -231,6 +244,8 @@ typedef struct {
   int64_t foreground_ran_ns;  // See Thread::is_background.
   int64_t moved_ns;           // The sum of all advances.
   long waits, ports_taken;
+  long peer_serial;  // See WT_TEST_LISTENER_PATH. It is 0 without peers.
+  struct TestCounts counts;
   Object* input;
   bool has_printed;                // This concerns the time since the last ShimRead.
   uint64_t* seen_cases;            // A bit for the hash of each name.

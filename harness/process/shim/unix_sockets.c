@@ -53,6 +53,7 @@ static uint64_t key_of_name(const char* full_name) {
   const char* path = in_run != NULL && is_test()
                          ? join_text(next_buffer(), PATH_MAX, tree->paths.folder, in_run)
                          : full_name;
+  if (is_test() && full_name[0] != '@') path = overlay(locate(AT_FDCWD, path), AT_FDCWD, 0).path;
   if (!is_test() || full_name[0] == '@' || REAL(newfstatat, AT_FDCWD, path, &status) != 0)
     return hash_of_text(full_name);
   return hash_of_file(&status);
@@ -74,11 +75,8 @@ static long create_socket_file(const char* name) {
   const long result =
       location.is_settled ? location.result : REAL(mknodat, AT_FDCWD, location.path, S_IFSOCK | 0777);
   if (result != 0) return result == -EEXIST ? -EADDRINUSE : result;
-  if (!has_virtual_times(location.place)) {
-    warn(problem_outside_file, 0, name);
-  } else {
-    stamp_parent(AT_FDCWD, location.path);
-  }
+  if (location.place == place_outside) note_real_change(AT_FDCWD, name, true);
+  if (has_virtual_times(location.place)) stamp_parent(AT_FDCWD, location.path);
   return 0;
 }
 
@@ -219,15 +217,16 @@ long add_parcel(Object* receiver, const Object* sender, const struct msghdr* hea
     share_tree();
     use_courier(true, &object, &descriptors[i]);
   }
-  Parcel** end = &receiver->parcels;
-  while (*end != NULL) end = &(*end)->next;
-  *end = parcel;
+  *(receiver->parcels == NULL ? &receiver->parcels : &receiver->last_parcel->next) = parcel;
+  receiver->last_parcel = parcel;
+  ++receiver->parcel_count;
   return 0;
 }
 
 void open_parcel(Object* receiver, struct msghdr* header, int flags) {
   Parcel* parcel = receiver->parcels;
   receiver->parcels = parcel->next;
+  --receiver->parcel_count;
   const long space = header == NULL ? 0 : (long)header->msg_controllen - (long)sizeof(struct cmsghdr);
   const long count = smaller(parcel->count, larger(0, space) / (long)sizeof(int));
   const int cloexec = (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0;
@@ -290,7 +289,10 @@ long receive_packet(Object* socket, const Transfer* transfer) {
   const long size = parcel->size, taken = smaller(size, transfer->size);
   scatter(transfer, 0, socket->input.bytes + socket->input.begin, taken);
   if (taken < size) header->msg_flags |= MSG_TRUNC;
-  if (socket->kind != kind_unix) {
+  if (socket->kind == kind_udp) {
+    store_ip_address(socket, parcel->sender_address, parcel->sender_port, header->msg_name,
+                     &header->msg_namelen);
+  } else if (socket->kind != kind_unix) {
     store_address(socket, true, header->msg_name, &header->msg_namelen);
   } else if (header->msg_name != NULL && parcel->sender[0] != 0) {
     store_unix_address(parcel->sender, header->msg_name, &header->msg_namelen);

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "harness/process/supervisor/problem.h"
+#include "harness/process/supervisor/result_caches.h"
 
 namespace wt::harness::process {
 namespace {
@@ -83,11 +84,15 @@ std::map<std::string, std::string> machine_files() {
 
 }  // namespace
 
-void adopt_local_names(const std::string& root) {
+void add_files_of_test_command(const std::string& root) {
+  // Java uses IPv6 only if this file has an address.
+  std::ofstream(root + "/proc/net/if_inet6") << "00000000000000000000000000000001 01 80 10 80       lo\n";
+  std::filesystem::create_directories(std::filesystem::path(root + kGradleRerunPath).parent_path());
+  std::ofstream(root + kGradleRerunPath) << kGradleRerunScript;
   std::ifstream real("/etc/hosts");
   std::ofstream own(root + "/etc/hosts", std::ios::app);
   for (std::string line; std::getline(real, line);) {
-    if (!line.starts_with("127.")) continue;
+    if (!line.starts_with("127.") && !line.starts_with("::1")) continue;
     std::istringstream words(line.substr(0, line.find('#')));
     std::string address;
     words >> address;

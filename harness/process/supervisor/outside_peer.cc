@@ -7,6 +7,7 @@
 
 #include <absl/strings/match.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_split.h>
 #include <array>
 #include <cerrno>
 #include <fstream>
@@ -69,6 +70,11 @@ bool OutsidePeer::receive_within(DurationNs wait_ns) {
   return !has_ended_;
 }
 
+std::string OutsidePeer::read_within(DurationNs wait_ns) {
+  receive_within(received_.empty() ? wait_ns : 0);
+  return std::exchange(received_, {});
+}
+
 std::string OutsidePeer::read() {
   const DurationNs wait_ns = std::exchange(next_wait_ns_, 0);
   while (receive_within(received_.empty() ? wait_ns : kResponseGap_ns)) {
@@ -77,15 +83,19 @@ std::string OutsidePeer::read() {
   return std::exchange(received_, {});
 }
 
-bool has_real_listener(std::int64_t port) {
+std::vector<std::uint64_t> real_listeners(std::int64_t port) {
+  constexpr std::size_t kInodeColumn = 9;
   const std::string local_port = absl::StrFormat(":%04X 0000", port);
+  std::vector<std::uint64_t> inodes;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream file(table);
     for (std::string line; std::getline(file, line);) {
-      if (absl::StrContains(line, local_port) && absl::StrContains(line, ":0000 0A ")) return true;
+      if (!absl::StrContains(line, local_port) || !absl::StrContains(line, ":0000 0A ")) continue;
+      const std::vector<std::string> columns = absl::StrSplit(line, ' ', absl::SkipEmpty());
+      inodes.push_back(std::stoull(columns.at(kInodeColumn)));
     }
   }
-  return false;
+  return inodes;
 }
 
 }  // namespace wt::harness::process

@@ -1,6 +1,8 @@
 // A real connection to a server on loopback. Virtual time stands still while its calls wait.
 #pragma once
 
+#include <vector>
+
 #include "harness/process/supervisor/channel.h"
 
 namespace wt::harness::process {
@@ -9,8 +11,11 @@ namespace wt::harness::process {
 // need.
 inline constexpr std::int64_t kAbsentControlPort = 1;
 
-// Whether a server of the machine listens on the port. It is not contacted.
-bool has_real_listener(std::int64_t port);
+// Returns the inodes of the machine's sockets that listen on the port. Their servers are not contacted.
+std::vector<std::uint64_t> real_listeners(std::int64_t port);
+inline bool has_real_listener(std::int64_t port) {
+  return !real_listeners(port).empty();
+}
 
 class OutsidePeer {
  public:
@@ -21,6 +26,8 @@ class OutsidePeer {
   void shut_down();
   // Returns what has arrived. After a write it waits for the response, until the timeout.
   std::string read();
+  // Returns the first bytes that arrive within this time.
+  std::string read_within(DurationNs wait_ns);
   bool has_ended() const { return has_ended_; }
   // Returns whether a response has come after read() gave up waiting for it.
   bool was_late() const { return was_late_; }

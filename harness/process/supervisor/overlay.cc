@@ -24,10 +24,6 @@
 namespace wt::harness::process {
 namespace {
 
-// The copy of a merged folder has this unclaimed, and thus invisible, entry in place of the user's. So the
-// kernel refuses to remove or replace it.
-constexpr const char* kUsersEntries = "/.wavetank-merged";
-
 void require_call(bool has_succeeded) {
   if (!has_succeeded) throw std::system_error(errno, std::generic_category());
 }

@@ -1,5 +1,6 @@
-// Under explore, all files of the machine are copied on write. Before a process changes a path, the run
-// claims it, and from then on every process finds it in the run's folder. shim/overlay.c is the other half.
+// Under explore and `test --isolated`, all files of the machine are copied on write. Before a process changes
+// a path, the run claims it, and from then on every process finds it in the run's folder. shim/overlay.c is
+// the other half.
 //
 // Three trees mirror the machine's absolute paths:
 // - The claims. A file there says that the path, with all below it, lies among the copies or has been
@@ -22,6 +23,10 @@
 #include "harness/process/supervisor/saved_files.h"
 
 namespace wt::harness::process {
+
+// The copy of a merged folder has this unclaimed, and thus invisible, entry in place of the user's. So the
+// kernel refuses to remove or replace it.
+inline constexpr const char* kUsersEntries = "/.wavetank-merged";
 
 // Copies a regular file with its attributes, or throws a std::system_error.
 void copy_content(const std::string& from, const std::string& to);

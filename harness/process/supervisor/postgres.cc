@@ -3,6 +3,7 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
 #include <absl/strings/str_split.h>
 #include <unistd.h>
 
@@ -89,9 +90,22 @@ Postgres::Command Postgres::creation() const {
   return {programs_ + "/createdb", "--maintenance-db=postgres", "--", database_};
 }
 
+Postgres::Command Postgres::offline_preparation() const {
+  constexpr const char* kScript = R"(server=$1 data=$2 statement=$3; shift 3; "$@" >/dev/null
+[ -z "$statement" ] || printf '%s\n' "$statement" |
+  "$server" --single -F -D "$data" -c exit_on_error=on -c log_checkpoints=off postgres >/dev/null)";
+  const std::string statement =
+      creation().empty() ? ""
+                         : "CREATE DATABASE \"" + absl::StrReplaceAll(database_, {{"\"", "\"\""}}) + "\"";
+  Command command = initialisation();
+  command.insert(command.begin(),
+                 {"/bin/sh", "-ec", kScript, "sh", programs_ + "/postgres", kPostgresData, statement});
+  return command;
+}
+
 // ALTER SYSTEM cannot override these, on which the clients' variables rely.
 Postgres::Command Postgres::server() const {
-  return {programs_ + "/postgres",     "-D", kPostgresData, "-c", "port=5432", "-c",
+  return {programs_ + "/postgres",     "-D", kPostgresData, "-c", absl::StrCat("port=", port_), "-c",
           "listen_addresses=127.0.0.1"};
 }
 
@@ -131,9 +145,9 @@ bool Postgres::is_ready(const std::string& run_folder) {
 }
 
 Variables Postgres::client_variables() const {
-  const std::string place = "127.0.0.1:5432/" + escaped_for_url(database_);
+  const std::string place = absl::StrCat("127.0.0.1:", port_, "/", escaped_for_url(database_));
   return {{"PGHOST", "127.0.0.1"},
-          {"PGPORT", "5432"},
+          {"PGPORT", std::to_string(port_)},
           {"PGSSLMODE", "disable"},
           {"PGUSER", user_},
           {"PGPASSWORD", password_},

@@ -17,10 +17,13 @@ class Postgres {
   // PATH nor the packages' folders below `root` have a server.
   explicit Postgres(const Variables& variables, const std::string& root = "");
 
+  void set_port(int port) { port_ = port; }
   const std::string& programs() const { return programs_; }
   // The first creates the data folder, and the second needs the server. It may be empty.
   Command initialisation() const;
   Command creation() const;
+  // It does the work of both without a server.
+  Command offline_preparation() const;
   Command server() const;
   Variables client_variables() const;
 
@@ -41,6 +44,7 @@ class Postgres {
   std::string user_;
   std::string password_;
   std::string database_;
+  int port_ = 5432;
 };
 
 }  // namespace wt::harness::process

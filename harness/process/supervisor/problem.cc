@@ -33,6 +33,7 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
       return is_library ? " If it only needs longer, raise spin_limit."
                         : " If it only needs longer, raise --spin-limit.";
     case Remedy::outside_path:
+      if (is_test) return " If the real one may be changed, leave out --isolated.";
       return " If the real one may be changed, name it with --outside-path.";
     case Remedy::memory_limit:
       return is_library ? " Look for a leak, or raise memory_limit_bytes."
@@ -58,6 +59,7 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
   const std::int64_t number = problem.number;
   const char* const uncontrolled = ", which the simulation does not control.";
   const char* const undeclared = ", but only 127.0.0.1 exists in the simulation.";
+  const char* const only_loopback = ", but only loopback exists in the simulation.";
   const auto octet = [number](int index) { return (number >> (40 - 8 * index)) & 0xff; };
   const std::string address =
       StrCat(octet(0), ".", octet(1), ".", octet(2), ".", octet(3), ":", number & 0xffff);
@@ -118,9 +120,12 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
     case problem_ignored_argument:
       return {"", StrCat("tries ", text, " ", number, ", which the simulation does not emulate.")};
     case problem_unreachable_host:
-      return {"", StrCat("tried to reach ", address, undeclared)};
+      return {"", StrCat("tried to reach ", text.empty() ? address : text, only_loopback)};
     case problem_unknown_host:
-      return {"", StrCat("looked up the host '", text, "'", undeclared)};
+      return {"", StrCat("looked up the host '", text, "'", only_loopback)};
+    case problem_lost_datagram:
+      return {"", StrCat("sends datagrams to port ", number,
+                         ", which are dropped, because nothing in the simulation has that port.")};
     case problem_absent_docker:
       return {"", kDockerProblem};
     case problem_clock_moved:

@@ -36,9 +36,8 @@ struct Problem {
 
 inline constexpr const char* kDeadlockCheck = "process.deadlock";
 inline constexpr const char* kDockerProblem =
-    "connects to Docker, whose containers would run outside the simulation. Start their servers as child "
-    "processes of "
-    "the test, or run this test without 'wavetank test'.";
+    "connects to Docker, whose containers would run outside the simulation. Start their servers with "
+    "--postgres or --peer, or run this test without 'wavetank test'.";
 
 // Returns the advice as a sentence behind a space, or nothing.
 const char* advice_for(Remedy remedy, FrontEnd front_end);

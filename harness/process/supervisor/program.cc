@@ -19,6 +19,7 @@
 
 #include "harness/process/shim/processor_facts.h"
 #include "harness/process/supervisor/problem.h"
+#include "harness/process/supervisor/result_caches.h"
 #include "harness/process/supervisor/spawn.h"
 
 namespace wt::harness::process {
@@ -26,7 +27,6 @@ namespace {
 
 // Any dynamic program can carry a static one, because none of its own code runs.
 constexpr const char* kCarrier = "/usr/bin/env";
-constexpr const char* kScratchPath = WT_RUN_FOLDER "/" WT_SCRATCH_FOLDER;
 
 class ProgramFile {
  public:
@@ -167,13 +167,14 @@ void prepend_entry(std::string& list, const std::string& entry, const char* sepa
 
 // G1's refinement thread would spin until the service's threads move. Without it they refine by themselves.
 // Without the two intrinsics, the locks of java.util.concurrent pass through the shim.
-std::vector<std::string> java_options(ShimLoad load) {
+std::vector<std::string> java_options(ShimLoad load, const Variables& variables) {
   std::vector<std::string> options = {"-XX:-UsePerfData", "-XX:TieredStopAtLevel=1",
                                       "-XX:G1ConcRefinementThreads=0"};
   if (load == load_none || load == load_overloaded)
     options.insert(options.end(), {"-XX:+UnlockDiagnosticVMOptions",
                                    "-XX:DisableIntrinsic=_compareAndSetInt,_compareAndSetLong"});
-  if (load == load_none) options.push_back(absl::StrCat("-Djava.io.tmpdir=", kScratchPath));
+  if (load == load_none || (variables.contains("TMPDIR") && variables.at("TMPDIR") == kScratchPath))
+    options.push_back(absl::StrCat("-Djava.io.tmpdir=", kScratchPath));
   return options;
 }
 
@@ -191,7 +192,7 @@ void add_runtime_settings(Program& program, Variables& variables, ShimLoad load)
     if (load == load_none) variables.try_emplace("PYTHONFAULTHANDLER", "1");
   }
   if (program.traits.runtime == runtime_java) {
-    const std::vector<std::string> options = java_options(load);
+    const std::vector<std::string> options = java_options(load, variables);
     // Java announces this variable in its output, which a test command shows.
     if (load == load_none || program.arguments.empty()) {
       set("JAVA_TOOL_OPTIONS", absl::StrJoin(options, " "), " ");
@@ -225,6 +226,7 @@ void complete_program(Program& program, Variables variables, ShimLoad load) {
   const Executable executable = inspect_executable(program.path);
   program.traits = executable.traits;
   if (executable.is_static) program.static_program = std::exchange(program.path, kCarrier);
+  if (load != load_none) disable_result_cache(program, variables);
   add_runtime_settings(program, variables, load);
   prepend_entry(variables["LD_PRELOAD"], "/proc/self/fd/" + std::to_string(kShimLibrary), ":");
   // Through rseq, the kernel would tell glibc the real processor.
@@ -282,7 +284,8 @@ std::optional<Program> answer_exec(Channel& channel, const Message& request, con
   words.pop_back();
   const auto real_path = [&](const std::string& path) -> std::string {
     constexpr std::string_view kInRun = WT_RUN_FOLDER "/";
-    if (load == load_none && path.starts_with(kInRun)) return folder + "/" + path.substr(kInRun.size());
+    if (path.starts_with(kInRun) && (load == load_none || path.starts_with(kScratchPath)))
+      return folder + "/" + path.substr(kInRun.size());
     std::error_code ignored;
     if (path.starts_with("/proc/")) return std::filesystem::canonical(path, ignored);
     const std::string whole = std::filesystem::path(words[0]) / path;

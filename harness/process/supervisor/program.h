@@ -12,6 +12,8 @@ namespace wt::harness::process {
 
 using Variables = std::map<std::string, std::string>;
 
+inline constexpr const char* kScratchPath = WT_RUN_FOLDER "/" WT_SCRATCH_FOLDER;
+
 struct Program {
   std::string path;  // That of a dynamic program.
   std::vector<std::string> arguments;

@@ -19,6 +19,7 @@ namespace wt::harness::process {
 namespace {
 
 constexpr std::size_t kMaxWarnings = 10;
+constexpr std::size_t kMaxTestWarnings = 40;
 // A snapshot that has read the clock serves one start time. So that runs can share it, the program's clock
 // begins at a multiple of the first interval, and jumps to the present at the snapshot. Its later instances
 // wait for a multiple of the second.
@@ -149,7 +150,12 @@ void Supervisor::note_event(RunEvent event) {
 }
 
 void Supervisor::warn(const Instance& instance, const std::string& what) {
-  if (remarks_.warnings.size() < kMaxWarnings) remarks_.warnings.insert(instance.service_name + " " + what);
+  const std::string warning = instance.service_name + " " + what;
+  const bool is_of_test = instance.service->spec.terminal != nullptr;
+  if (remarks_.warnings.size() < (is_of_test ? kMaxTestWarnings : kMaxWarnings))
+    remarks_.warnings.insert(warning);
+  if (is_of_test && !remarks_.warnings.contains(warning))
+    remarks_.warnings.insert("There are more warnings than are shown.");
 }
 
 // --- starting ---

@@ -2,6 +2,7 @@
 // calls run() whenever the cluster has sent something or next_due_ns() is reached.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <list>
 
@@ -146,6 +147,8 @@ class Supervisor {
   // --- test_command.cc ---
   // SIGINT reaches all processes but the clusters, and any other signal the first one.
   void send_signal(Service& service, int signal);
+  // The instances get the message at their next turn.
+  void deliver(Service& service, const Message& message);
   // Returns the real processes of all instances.
   std::vector<pid_t> processes() const;
 
@@ -248,7 +251,7 @@ class Supervisor {
   // --- test_command.cc ---
   // Returns false for a message that means the same as from a service.
   bool handle_for_test(Instance& instance, const Message& message);
-  void refuse_outside_connection(Instance& instance, std::int64_t port, const std::string& unix_socket);
+  void on_outside_connection(Instance& instance, std::int64_t port, const std::string& unix_socket);
   void on_halt(Instance& instance, const ShimHalt& halt);
   void on_stuck(Instance& instance, const ShimStuck& stuck, const std::string& threads);
   void note_end_in_test(const Instance& instance, const ShimEnded& end, const std::string& subject);
@@ -311,6 +314,7 @@ class Supervisor {
   Remarks remarks_;
   RunLength length_;
   const TimeNs boot_ns_;
+  const std::filesystem::file_time_type real_start_ = std::filesystem::file_time_type::clock::now();
   // The real time of the processes' turns, without the current one.
   std::chrono::nanoseconds used_real_time_{0};
   std::chrono::steady_clock::time_point action_began_{};

@@ -1,11 +1,14 @@
 // What the supervisor needs from `wavetank test`.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace wt::harness::process {
+
+inline constexpr std::int64_t kToolLink = 1;
 
 class Terminal {
  public:
@@ -15,6 +18,16 @@ class Terminal {
   virtual void print(int descriptor, std::string_view text) = 0;
   // Waits for standard input if it `is_needed`, or known to be on its way. The text is empty at its end.
   virtual std::optional<std::string> read(bool is_needed) = 0;
+
+  // Returns whether the port is that of the build tool which has started the command. Only this one
+  // connection leaves the simulation, as kToolLink.
+  virtual bool connect_to_tool(std::int64_t port) = 0;
+  virtual void send_to_tool(std::string_view bytes) = 0;
+
+  // See ShimTouched and ShimCounts.
+  virtual void note_real_file(const std::string& path, bool is_new) = 0;
+  virtual void note_counts(std::int64_t clusters, std::int64_t requests) = 0;
+  virtual void note_cluster_warning(const std::string& text) = 0;
 };
 
 }  // namespace wt::harness::process

@@ -12,12 +12,29 @@
 
 #include "harness/core/timeline/text.h"
 #include "harness/process/supervisor/debugger.h"
+#include "harness/process/supervisor/gradle_locks.h"
 #include "harness/process/supervisor/supervisor.h"
 
 namespace wt::harness::process {
 namespace {
 
-constexpr std::size_t kMaxTestNotes = 10;
+// The table lacks the servers in containers, but the file of a socket that the run has made itself is new.
+bool is_of_real_server(const std::string& unix_socket, std::filesystem::file_time_type run_start) {
+  constexpr std::chrono::milliseconds kTickOfFileTimes(10);
+  std::ifstream table("/proc/net/unix");
+  for (std::string line; std::getline(table, line);) {
+    if (line.ends_with(" " + unix_socket)) return true;
+  }
+  std::error_code error;
+  return std::filesystem::is_socket(unix_socket, error) &&
+         std::filesystem::last_write_time(unix_socket, error) < run_start - kTickOfFileTimes;
+}
+
+// A test may skip because of these, or assert less than it seems to.
+bool can_cause_a_pass(ShimProblemKind problem) {
+  return problem == problem_clock_kept || problem == problem_unknown_host ||
+         problem == problem_unreachable_host || problem == problem_lost_datagram;
+}
 
 bool is_of_docker(std::int64_t port, const std::string& unix_socket, const Variables& variables) {
   if (unix_socket.ends_with("/docker.sock") || unix_socket.ends_with("/podman.sock")) return true;
@@ -34,9 +51,11 @@ bool only_launches(const Program& program) {
 }  // namespace
 
 void Supervisor::send_signal(Service& service, int signal) {
-  for_instances(service, [this, signal](Instance& instance) {
-    instance.arrivals.push_back({now(), {ShimSignal{signal, signal == SIGINT ? kShimForeground : 0}}});
-  });
+  deliver(service, {ShimSignal{signal, signal == SIGINT ? kShimForeground : 0}});
+}
+
+void Supervisor::deliver(Service& service, const Message& message) {
+  for_instances(service, [&](Instance& instance) { instance.arrivals.push_back({now(), message}); });
 }
 
 std::vector<pid_t> Supervisor::processes() const {
@@ -58,14 +77,29 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
       instance.channel.queue({ShimInput{}, *std::move(input)});
     respond(instance);
   } else if (const auto* const connect = message.as<ShimConnect>()) {
-    refuse_outside_connection(instance, connect->port, message.payload);
+    on_outside_connection(instance, connect->port, message.payload);
+  } else if (message.as<ShimSend>() != nullptr) {
+    terminal.send_to_tool(message.payload);
+    respond(instance);
+  } else if (message.as<ShimShutdown>() != nullptr || message.as<ShimClose>() != nullptr) {
+    return true;  // The link to the tool ends with the run.
+  } else if (const auto* const touched = message.as<ShimTouched>()) {
+    terminal.note_real_file(message.payload, touched->is_new != 0);
+  } else if (const auto* const counts = message.as<ShimCounts>()) {
+    terminal.note_counts(counts->clusters, counts->requests);
   } else if (const auto* const halt = message.as<ShimHalt>()) {
     on_halt(instance, *halt);
     respond(instance);
   } else if (const auto* const stuck = message.as<ShimStuck>()) {
     on_stuck(instance, *stuck, message.payload);
-  } else if (problem != nullptr && problem->kind == problem_clock_kept) {
-    warn(instance, describe_problem(*problem, "").what);
+  } else if (problem != nullptr && problem->kind == problem_lost_datagram &&
+             instance.service->spec.launch.has_real_files && is_gradle_unlock_request(message.payload) &&
+             has_gradle(processes())) {
+    ask_gradle_to_unlock(problem->number, message.payload);
+  } else if (problem != nullptr && problem->kind == problem_warning_of_cluster) {
+    terminal.note_cluster_warning(message.payload);
+  } else if (problem != nullptr && can_cause_a_pass(problem->kind)) {
+    warn(instance, describe_problem(*problem, printable(message.payload)).what);
   } else {
     // Runtimes try the absent calls in every run, and do without them.
     return problem != nullptr && problem->kind == problem_absent_call;
@@ -73,16 +107,21 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
   return true;
 }
 
-void Supervisor::refuse_outside_connection(Instance& instance, std::int64_t port,
-                                           const std::string& unix_socket) {
-  if (is_of_docker(port, unix_socket, instance.service->spec.launch.variables))
+// A test that skips without its server would pass unnoticed, so no limit on warnings may drop this one.
+void Supervisor::on_outside_connection(Instance& instance, std::int64_t port,
+                                       const std::string& unix_socket) {
+  const ServiceSpec& spec = instance.service->spec;
+  if (is_of_docker(port, unix_socket, spec.launch.variables))
     throw Problem{"process.address", kDockerProblem};
-  if (remarks_.notes.size() < kMaxTestNotes &&
-      (!unix_socket.empty() || (instance.refused_ports.insert(port).second && has_real_listener(port)))) {
-    remarks_.notes.insert(
+  if (unix_socket.empty() && spec.terminal->connect_to_tool(port))
+    return respond(instance, ShimConnected{kToolLink});
+  if (unix_socket.empty() ? instance.refused_ports.insert(port).second && has_real_listener(port)
+                          : is_of_real_server(unix_socket, real_start_)) {
+    remarks_.warnings.insert(
         absl::StrCat(instance.service_name, " was refused at ",
                      unix_socket.empty() ? absl::StrCat("port ", port) : printable(unix_socket),
-                     ", because it reaches only the servers that it has started itself."));
+                     ", whose server is outside the simulation, so tests that need it may have skipped. "
+                     "Start it inside with --postgres or --peer."));
   }
   respond(instance, ShimConnected{0});
 }

@@ -64,7 +64,8 @@ void Supervisor::take_turn(Instance& instance) {
     for (auto& arrivals = instance.arrivals; !arrivals.empty() && arrivals.front().time_ns <= now();
          arrivals.pop_front()) {
       instance.channel.queue(arrivals.front().message);
-      if (const auto* const data = arrivals.front().message.as<ShimData>())
+      if (const auto* const data = arrivals.front().message.as<ShimData>();
+          data != nullptr && instance.service->spec.terminal == nullptr)
         on_peer_response(instance, data->link, arrivals.front().message.payload);
       if (arrivals.front().news == WireTap::News::effect_answered)
         note_effect(instance, faults::Effect::request);

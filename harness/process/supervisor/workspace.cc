@@ -66,6 +66,10 @@ void raise_descriptor_limit() {
 
 }  // namespace
 
+std::string_view shim_image() {
+  return {reinterpret_cast<const char*>(wavetank_shim), wavetank_shim_bytes};
+}
+
 Janitor::Janitor(const std::string& folder) {
   const Descriptor input = open_socket_pair(input_);
   pid_ = spawn_child({"/bin/sh",

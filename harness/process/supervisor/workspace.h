@@ -5,11 +5,15 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "harness/host/system/scratch.h"
 #include "harness/process/supervisor/channel.h"
 
 namespace wt::harness::process {
+
+// Returns the bytes of the shim's library.
+std::string_view shim_image();
 
 // A folder that is removed with its owner.
 class RunFolder {

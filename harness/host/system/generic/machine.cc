@@ -25,6 +25,8 @@ bool is_in_test_run() {
 }
 void begin_test_case(const std::string& /*name*/) {}
 void mark_cluster_thread() {}
+void note_warning_in_test_run(const std::string& /*text*/) {}
+void count_in_test_run(int /*clusters*/, int /*requests*/) {}
 
 std::size_t usable_cores(const std::string& /*root*/) {
   return std::max(1U, std::thread::hardware_concurrency());

@@ -1,5 +1,6 @@
 #include "harness/host/system/test_run.h"
 
+#include <dlfcn.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -14,6 +15,19 @@ bool is_in_test_run() {
 
 void begin_test_case(const std::string& name) {
   if (is_in_test_run()) (void)!::access((WT_TEST_CASE_PATH + name).c_str(), F_OK);
+}
+
+void count_in_test_run(int clusters, int requests) {
+  static void* const function = is_in_test_run() ? ::dlsym(RTLD_DEFAULT, WT_TEST_COUNTS_FUNCTION) : nullptr;
+  if (function == nullptr) return;
+  // Only one thread runs at a time, but ThreadSanitizer does not know that.
+  TestCounts* const counts = reinterpret_cast<TestCounts* (*)()>(function)();
+  __atomic_fetch_add(&counts->clusters, clusters, __ATOMIC_RELAXED);
+  __atomic_fetch_add(&counts->requests, requests, __ATOMIC_RELAXED);
+}
+
+void note_warning_in_test_run(const std::string& text) {
+  if (is_in_test_run()) (void)!::access((WT_TEST_WARNING_PATH + text).c_str(), F_OK);
 }
 
 void mark_cluster_thread() {

@@ -1,0 +1,68 @@
+#include "harness/test_command/run_facts.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <fstream>
+
+#include "harness/process/supervisor/problem.h"
+
+namespace wt::harness::launch {
+namespace {
+
+// A file of facts is a sequence of texts, each behind one of these letters and before a NUL.
+enum FactTag : char {
+  tag_clusters = 'c',
+  tag_requests = 'r',
+  tag_warning = 'w',
+  tag_cluster_warning = 'k',
+  tag_new_file = 'n',
+  tag_old_file = 'o'
+};
+
+}  // namespace
+
+// A new folder stands for all in it. Temporary files that are gone again make room for others.
+void RunFacts::add_real_file(const std::string& path, bool is_new) {
+  constexpr std::size_t kMaxFiles = 20'000;
+  for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
+    if (const auto above = real_files.find(path.substr(0, end)); above != real_files.end() && above->second)
+      return;
+  }
+  const auto [entry, is_added] = real_files.emplace(path, is_new);
+  if (!is_added || real_files.size() < kMaxFiles) return;
+  if (real_files.size() > kMaxFiles) return static_cast<void>(real_files.erase(entry));
+  std::erase_if(real_files,
+                [](const auto& file) { return file.second && ::access(file.first.c_str(), F_OK) != 0; });
+}
+
+void RunFacts::save(const std::filesystem::path& folder) const {
+  std::ofstream file(folder / (std::to_string(::getpid()) + ".facts"), std::ios::app);
+  const auto write = [&file](FactTag tag, const std::string& text) { file.put(tag) << text << '\0'; };
+  write(tag_clusters, std::to_string(clusters));
+  write(tag_requests, std::to_string(requests));
+  for (const std::string& warning : warnings) write(tag_warning, warning);
+  for (const std::string& warning : cluster_warnings) write(tag_cluster_warning, warning);
+  for (const auto& [path, is_new] : real_files) write(is_new ? tag_new_file : tag_old_file, path);
+  if (!file.flush()) process::throw_system_problem("writing a temporary file", errno);
+}
+
+RunFacts RunFacts::sum_in(const std::filesystem::path& folder) {
+  RunFacts sum;
+  std::error_code ignored;
+  for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator(folder, ignored)) {
+    if (entry.path().extension() != ".facts") continue;
+    std::ifstream file(entry.path());
+    char tag = 0;
+    for (std::string text; file.get(tag) && std::getline(file, text, '\0');) {
+      if (tag == tag_clusters) sum.clusters += std::stoll(text);
+      if (tag == tag_requests) sum.requests += std::stoll(text);
+      if (tag == tag_warning) sum.warnings.insert(text);
+      if (tag == tag_cluster_warning) sum.cluster_warnings.insert(text);
+      if (tag == tag_new_file || tag == tag_old_file) sum.add_real_file(text, tag == tag_new_file);
+    }
+  }
+  return sum;
+}
+
+}  // namespace wt::harness::launch

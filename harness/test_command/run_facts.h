@@ -1,0 +1,30 @@
+// What a run has done besides its exit code. A build tool starts many simulations and may hide their output,
+// so each leaves its facts in the folder of the run.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+
+namespace wt::harness::launch {
+
+// The real files that were changed or opened for writing, and whether each was new.
+using RealFiles = std::map<std::string, bool>;
+
+struct RunFacts {
+  std::int64_t clusters = 0;
+  std::int64_t requests = 0;
+  std::set<std::string> warnings{};
+  std::set<std::string>
+      cluster_warnings{};  // The clusters have printed these, so only a sweep does so again.
+  RealFiles real_files{};
+
+  void add_real_file(const std::string& path, bool is_new);
+  // Adds them to the folder, or throws a process::Problem.
+  void save(const std::filesystem::path& folder) const;
+  static RunFacts sum_in(const std::filesystem::path& folder);
+};
+
+}  // namespace wt::harness::launch

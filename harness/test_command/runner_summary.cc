@@ -1,0 +1,69 @@
+#include "harness/test_command/runner_summary.h"
+
+#include <absl/strings/match.h>
+#include <re2/re2.h>
+
+#include <array>
+
+namespace wt::harness::launch {
+namespace {
+
+struct SummaryLine {
+  RE2 line;
+  // These find the counts in that line. The first may include the second.
+  RE2 tests;
+  RE2 skipped;
+  bool includes_skipped = false;
+};
+
+const auto& summary_lines() {
+  constexpr const char* kNone = "^()$";
+  static const std::array<SummaryLine, 8> kLines = {{
+      // pytest, Jest, Vitest and Cargo
+      {R"(^(=+ )?(no tests ran|(\d+ [a-z ]+, )*\d+ (passed|skipped|deselected|xfailed)(, \d+ [a-z ]+)*) in [\d.]+s|^ *Tests:? +\d+ (passed|skipped)|^test result: )",
+       R"((\d+) passed)", R"((\d+) (?:skipped|ignored))"},
+      // unittest
+      {R"(^Ran \d+ tests? in [\d.]+s$|^OK \(skipped=)", R"(Ran (\d+))", R"(skipped=(\d+))", true},
+      // Surefire, and Gradle with our script
+      {R"(Tests run: \d+, Failures: 0, Errors: 0, Skipped: \d+(, Flakes: \d+)?$)", R"(run: (\d+))",
+       R"(Skipped: (\d+))", true},
+      // Node
+      {R"(^[#ℹ] (pass|skipped) \d+$)", R"(pass (\d+))", R"(skipped (\d+))"},
+      // GoogleTest
+      {R"(^\[  (PASSED |SKIPPED) \] \d+ tests?[.,])", R"(PASSED  \] (\d+))", R"(SKIPPED \] (\d+))"},
+      // Catch2
+      {R"(^All tests passed \(|^No tests ran$)", R"((\d+) test case)", kNone},
+      {R"(^test cases: +\d+ \|)", R"((\d+) passed)", R"((\d+) skipped)"},
+      // CTest
+      {R"(^100% tests passed.* out of \d+$|^No tests were found!!!$)", R"(out of (\d+))", kNone},
+  }};
+  return kLines;
+}
+
+}  // namespace
+
+void RunnerSummary::read_line(std::string line) {
+  constexpr std::size_t kMaxSummary_bytes = 400;
+  static const RE2 kColour(R"(\x1b\[[\d;]*m|\r)");
+  if (line.size() > kMaxSummary_bytes) return;
+  RE2::GlobalReplace(&line, kColour, "");
+  const auto add = [this](std::int64_t more_passed, std::int64_t more_skipped) {
+    passed = passed.value_or(0) + more_passed;
+    skipped += more_skipped;
+  };
+  if (line.starts_with("--- PASS: ")) add(1, 0);
+  if (line.starts_with("--- SKIP: ")) add(0, 1);
+  if (line.starts_with("ok  \t"))
+    go_packages = go_packages.value_or(0) + (absl::StrContains(line, "[no tests to run]") ? 0 : 1);
+  if (line == "testing: warning: no tests to run") add(0, 0);
+  for (const SummaryLine& known : summary_lines()) {
+    if (!RE2::PartialMatch(line, known.line)) continue;
+    int tests = 0;
+    int skips = 0;
+    RE2::PartialMatch(line, known.tests, &tests);
+    RE2::PartialMatch(line, known.skipped, &skips);
+    add(known.includes_skipped ? tests - skips : tests, skips);
+  }
+}
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,31 @@
+// What the passing seeds of a sweep have done.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "harness/test_command/run_facts.h"
+
+namespace wt::harness::launch {
+
+class SweepTally {
+ public:
+  // Takes the file with the seed's output. It prints the warnings that are new.
+  void add_pass(const RunFacts& facts, const std::string& output_file);
+  void warn_once(const std::string& warning);
+  void print_summary() const;
+  const RealFiles& real_files() const { return sum_.real_files; }
+
+ private:
+  RunFacts sum_;
+  std::int64_t seeds_ = 0;
+  std::int64_t seeds_without_cluster_ = 0;
+  std::int64_t seeds_without_test_ = 0;
+  std::int64_t seeds_without_count_ = 0;
+  std::int64_t tests_ = 0;
+  std::int64_t skipped_tests_ = 0;
+  std::int64_t go_packages_ = 0;
+};
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,40 @@
+#include "harness/test_command/test_session.h"
+
+#include <cerrno>
+
+#include "harness/host/system/scratch.h"
+#include "harness/process/supervisor/problem.h"
+#include "harness/process/supervisor/workspace.h"
+#include "harness/test_command/build_tools.h"
+#include "harness/test_command/run_files.h"
+#include "harness/test_command/seed_sweep.h"
+#include "harness/test_command/test_peers.h"
+#include "harness/test_command/test_terminal.h"
+
+namespace wt::harness::launch {
+
+int run_test_session(TestRun& run, std::uint64_t seeds, std::size_t jobs) {
+  const Scratch folder("test");
+  if (!folder.exists()) process::throw_system_problem("creating a temporary folder", errno);
+  const process::Janitor janitor(folder.path());
+  run.folder = folder.folder_of(run.seed);
+  std::filesystem::create_directory(run.folder);
+  if (run.has_peers()) std::filesystem::create_symlink(std::filesystem::current_path(), run.start_folder());
+  if (const int code = run.postgres ? prepare_database(run) : 0) return code;
+  if (seeds != 0) return sweep_seeds(run, seeds, jobs);
+
+  const int code = run_for_session(run);
+  const RunFacts facts = RunFacts::sum_in(run.folder);
+  for (const std::string& warning : facts.warnings) tell_user("warning: " + warning);
+  if (code == 0 || ending_signal() != 0) return code;
+  name_real_files(list_real_files(facts.real_files), "");
+  keep_private_files(run);
+  return code;
+}
+
+int run_for_session(const TestRun& run) {
+  const std::optional<int> code = run_with_build_tool(run);
+  return code ? *code : run_in_simulation(run);
+}
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,188 @@
+"""A pass of `wavetank test` says what has run, and neither files nor hidden servers mislead."""
+import re
+import shlex
+import socket
+import sys
+import time
+import unittest
+from pathlib import Path
+
+from inside import PROGRAM, Inside, python
+
+
+def shell(script):
+    return ["sh", "-ec", script]
+
+
+class Summary(Inside):
+    def test_sweep_counts_tests_clusters_and_requests(self):
+        self.write({"test_shop.py": """
+import socket, struct, time, unittest
+class Shop(unittest.TestCase):
+    def test_versions(self):
+        with socket.create_connection(("localhost", 9092)) as link:
+            requests = struct.pack(">ihhih", 10, 18, 0, 1, -1) * 5
+            for start in range(0, len(requests), 15):
+                link.send(requests[start:start + 15])
+                time.sleep(0.1)
+    def test_later(self): self.skipTest("")
+"""})
+        said = self.inside([PROGRAM, "serve", "--port=9092", "--", sys.executable, "-BSm", "unittest"], "--seeds=2")
+        self.assertIn("2 tests passed, 2 skipped, 2 clusters and 10 requests.\n", said.stderr)
+        self.assertNotIn("warning", said.stderr)
+
+    def test_seeds_that_did_nothing_get_warnings(self):
+        self.assertRegex(self.inside(["true"], "--seeds=3").stderr,
+                         "(?s)warning: 3 of 3 seeds started no cluster.*no count of its tests in 3 of 3")
+        self.assertIn("skipped all tests", self.inside(["echo", "=== 4 skipped in 0.01s ==="], "--seeds=1").stderr)
+
+    def test_hidden_servers_are_named_once_among_many_warnings(self):
+        with socket.create_server(("127.0.0.1", 0)) as real, socket.socket(socket.AF_UNIX) as local:
+            local.bind(str(self.folder / "db.sock"))
+            local.listen()
+            client = python(f"""
+                import os, socket
+                for host in range(60): socket.socket().connect_ex((f"192.0.2.{{host}}", 1))
+                socket.socket().connect_ex({real.getsockname()})
+                socket.socket(socket.AF_UNIX).bind("own.sock")
+                for name in ("db.sock", "own.sock"): socket.socket(socket.AF_UNIX).connect_ex(name)
+                os.remove("own.sock")
+            """)
+            for options in ([], ["--seeds=3"], ["--isolated"]):
+                said = self.inside(client, *options).stderr
+                self.assertCountEqual(re.findall("warning: The command was refused at (.*?),", said),
+                                      [f"port {real.getsockname()[1]}", local.getsockname()])
+                self.assertIn("more warnings than are shown", said)
+
+    def test_sweep_prints_a_warning_of_its_clusters_once(self):
+        for redirection in ("", "2>/dev/null"):
+            script = shell(f"{shlex.quote(PROGRAM)} serve --set num.io.threads=3 -- true {redirection}")
+            said = self.inside(script, "--seeds=3").stderr
+            self.assertEqual(len(re.findall("warning: .*num.io.threads", said)), 1, said)
+
+
+class Files(Inside):
+    def test_no_virtual_time_reaches_a_real_file(self):
+        script = shell("""rm -f a b c link; echo >a; cp -p a b; touch -d 2041-01-01 c; ln -s a link; touch -hr a link
+                          touch -d 1999-06-01 old; stat -c %y a b link c old | cut -c1-4""")
+        for year in ("2040", "2001"):
+            began = time.time() - 1
+            done = self.outside(PROGRAM, "test", f"--date={year}-05-01", "--", *script)
+            self.assertEqual(done.stdout.split(), [year, year, year, "2041", "1999"])
+            for name in ("a", "b", "c", "link"):
+                self.assertTrue(began < (self.folder / name).lstat().st_mtime <= time.time(), name)
+            self.assertEqual(time.gmtime((self.folder / "old").stat().st_mtime).tm_year, 1999)
+
+    def test_isolated_runs_start_alike_and_change_nothing(self):
+        self.write({"stock": "tea\n", "old/file": ""})
+        self.environment["LOG"] = str(self.folder / "stock")
+        before = sorted(self.folder.glob("[!k]*/**/*"))
+        script = shell("""ls -A "$TMPDIR"; mktemp; mkdir state "$TMPDIR/state" /dev/shm/wavetank-state; rm -r old
+                          echo milk >>"$LOG"; cat stock; stat -c %y . stock state "$TMPDIR" """)
+        [output] = {self.inside(script, "--isolated").stdout for _ in range(2)}
+        self.assertRegex(output, r"^/wavetank/\S*\ntea\nmilk\n(2040.*\n){4}$")
+        self.inside(script, "--isolated", "--seeds=4", "--jobs=2")
+        self.assertEqual(sorted(self.folder.glob("[!k]*/**/*")), before)
+        self.assertEqual((self.folder / "stock").read_text(), "tea\n")
+
+    def test_sockets_and_programs_work_among_private_files(self):
+        self.inside(python("""
+            import os, shutil, socket, subprocess
+            for folder in (".", os.environ["TMPDIR"]):
+                server = socket.socket(socket.AF_UNIX)
+                server.bind(folder + "/first")
+                server.listen()
+                os.rename(folder + "/first", folder + "/second")
+                socket.socket(socket.AF_UNIX).connect(folder + "/second")
+                subprocess.run(shutil.copy("/bin/true", folder), check=True)
+        """), "--isolated")
+
+    def test_files_and_recordings_of_an_isolated_failure_are_kept(self):
+        script = shell('echo 1 >report; echo 2 >"$TMPDIR/log"; echo 3 >"$WAVETANK_RECORDINGS/one.wtj"; false')
+        for options in ([], ["--seeds=2"]):
+            said = self.inside(script, "--isolated", *options, code=1).stderr
+            kept = Path(re.search("kept below (.*)", said)[1])
+            files = {str(path)[len(str(kept)):]: path.read_text() for path in kept.rglob("*") if path.is_file()}
+            self.assertEqual(files, {f"{self.folder}/report": "1\n", "/wavetank/.tmp/log": "2\n"})
+            self.assertEqual((self.folder / "kept/one.wtj").read_text(), "3\n")
+            self.assertIn(str(kept), self.repeat(said, 1).stderr)
+
+    def test_failure_names_its_files_and_those_of_earlier_seeds(self):
+        self.write({"cache/old": "", "input": ""})
+        script = shell("""echo >gone; rm gone; if [ -e state ]; then rm -f input; echo >log; false; fi
+                          mkdir state; echo >state/inner; for n in $(seq 30); do echo >cache/$n; done""")
+        said = self.inside(script, "--seeds=3", code=1).stderr.replace(f"{self.folder}/", "")
+        self.assertIn("for writing:\n  input (removed)\n  log\nwavetank: ", said)
+        self.assertRegex(said, r"left these files:\n  cache/ \(30 files, such as 1\)\n  state\n.*--isolated")
+
+    def test_failure_that_does_not_recur_says_what_differed(self):
+        script = shell("echo start; if [ -e cache ]; then echo warm; else echo cold; touch cache; exit 3; fi")
+        self.assertIn("It has failed again", self.inside(script, "--seeds=2", "--isolated", code=3).stderr)
+        self.assertRegex(self.inside(script, "--seeds=2", code=3).stderr,
+                         "did not recur.*code 3.*with 0.*line 2:\n  first:  cold\n  second: warm\nRepeat: ")
+
+
+# It counts its connections in a file, and dies when it is told to.
+COUNTER = shlex.join(python("""
+    import socket, time
+    time.sleep(3)
+    server = socket.create_server(("", 7000))
+    server.settimeout(1)
+    while True:
+        try: link = server.accept()[0]
+        except TimeoutError: continue
+        assert link.recv(3) != b"die"
+        with open("visits", "a") as visits: link.send(b"%d" % (visits.write("x") and visits.tell()))
+"""))
+
+
+class Peers(Inside):
+    def test_peer_is_fresh_for_each_seed_and_restarts(self):
+        client = python("""
+            import os, socket, time
+            def ask(word):
+                link = socket.create_connection(("counter", 7000))
+                link.send(word)
+                return link.recv(9)
+            assert [ask(b"add"), ask(b"die"), time.sleep(5), ask(b"add")] == [b"1", b"", None, b"2"]
+            try: os.wait()
+            except ChildProcessError: open("runs", "a").write("x")
+        """)
+        self.assertIn("exit code 1 during the run", self.inside(client, "--peer", COUNTER, "--seeds=3").stderr)
+        self.assertEqual((self.folder / "runs").read_text(), "xxx")
+        self.assertFalse((self.folder / "visits").exists())
+
+    def test_peer_does_not_hide_a_stuck_test(self):
+        said = self.inside(python("import signal; signal.pause()"), "--peer", COUNTER, "--wait-limit=2", code=124)
+        self.assertEqual(said.stderr.count("waits for"), 1)
+        self.repeat(said.stderr, 124)
+
+    def test_mistakes_are_named(self):
+        for option, code, text in (("--peer=echo oh no; exit 3", 125, "exit code 3. It last printed:\noh no"),
+                                   ("--peer=true", 125, "in the foreground"), ("--peer=sleep 99", 125, "on no port"),
+                                   ("--peer= ", 2, "needs a command"), ("--postgres=5433", 2, "Write the URL"),
+                                   ("--postgres=postgres://db:99999", 2, "Write the URL"),
+                                   ("--postgres=postgres://db.example.com/shop", 2, "Write the URL")):
+            done = self.inside(["echo", "ran"], option, code=code)
+            self.assertIn(text, done.stderr)
+            self.assertEqual(done.stdout, "")
+
+
+class Databases(Inside):
+    def test_postgresql_is_empty_for_each_seed_and_has_the_given_names(self):
+        query = "CREATE TABLE orders(); SELECT user, current_database(), inet_server_port(), now()::date, random()"
+        script = shell(f'psql -XAtq "$DATABASE_URL" -c "{query}" >>rows')
+        self.inside(script, "--postgres", "postgresql://till:s%40fe@db:5433/my%20Shop", "--seeds=2", "--jobs=2")
+        self.assertRegex((self.folder / "rows").read_text(), r"^(till\|my Shop\|5433\|2040-05-01\|.*\n){2}$")
+        [row] = {self.inside(["psql", "-XAtqc", query], "--postgres", "--isolated").stdout for _ in range(2)}
+        self.assertIn("postgres|postgres|5432|", row)
+
+    def test_default_postgresql_starts_below_a_raised_descriptor_limit(self):
+        script = shell("""ulimit -n "$(ulimit -Hn)"; for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done
+            TZ=UTC initdb --no-sync --no-locale -A trust -U shop data; pg_ctl start -D data -l log -o "-k ''"
+            psql -XAt -h localhost -U shop postgres -c "SELECT 6 * 7" """)
+        self.assertIn("\n42\n", self.inside(script, "--isolated").stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()
