@@ -242,6 +242,7 @@ class CampaignCall {
       const search::Trial trial{faults::faults_from_json(search::member(details, "faults")), 0, outcome.seed};
       result_.failures.push_back(failure_of(check, what, trial, number));
     };
+    shared_->tally.count_omissions(outcome.details);
     if (outcome.details.contains("repeatable")) add("repeatable", search::text_at(details, "repeatable"));
     for (const std::string& text : search::texts_at(details, "notes")) note(text);
     for (const std::string& text : search::texts_at(details, "warnings")) {

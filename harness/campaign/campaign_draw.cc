@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/campaign/campaign_faults.h"
+#include "sim/faults/points.h"
 #include "sim/kernel/random.h"
 
 namespace wavetank {
@@ -80,8 +81,7 @@ bool takes_process_down(const Fault& fault) {
 }
 
 bool takes_controller_down(const Fault& fault) {
-  return takes_process_down(fault) &&
-         (fault.point.starts_with("controller.") || fault.point.starts_with("activation."));
+  return takes_process_down(fault) && wt::holds_at(fault.point, &wt::FaultPoint::involves_controller);
 }
 
 // A program cannot be expected to make progress without two brokers, or to recover without the controller.

@@ -58,7 +58,7 @@ search::Played FunctionPlayer::play_once(const search::Script& script, bool is_r
   // The limit also bounds the replay from which a failure's timeline comes.
   if (is_recorded && !shared_.has_oracle) options.recording = run_recording();
   RunImpl run(options, date + script.variant * between_variants, script, shared_, settings_);
-  if (judges_broker()) run.add_judge();
+  judges_broker() ? run.add_judge() : detail::ClusterImpl::of(run.cluster()).witness.reset();
   search::Played played = run.play(program_);
   if (!settings_.out.empty()) {
     wt::harness::Session& session = detail::ClusterImpl::of(run.cluster()).session();

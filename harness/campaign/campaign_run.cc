@@ -17,6 +17,7 @@
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/search/virtual_runner.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/faults/points.h"
 #include "sim/kernel/warnings.h"
 
 namespace wavetank {
@@ -174,8 +175,7 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
 
 void RunImpl::add_judge() {
   const detail::ClusterImpl& impl = detail::ClusterImpl::of(cluster_);
-  judge_ = std::make_shared<RunJudge>(impl.session(), *impl.history);
-  if (!impl.options().load.empty()) judge_->note_strangers();
+  judge_ = std::make_shared<RunJudge>(impl.session(), *impl.history, *impl.witness);
 }
 
 void RunImpl::expect_exactly_once() {
@@ -186,7 +186,6 @@ void RunImpl::expect_exactly_once() {
 void RunImpl::judge_broker() {
   if (detail::ClusterImpl::of(cluster_).has_given_empty_address && !has_connections_)
     played_.remarks.notes.emplace(kNoAddressNote);
-  if (has_connections_) judge_->note_strangers();
   if (played_.failure.empty() && played_.remarks.cut == wt::harness::process::Cut::none)
     judge_->judge(played_);
   judge_.reset();
@@ -241,7 +240,8 @@ void RunImpl::heal() {
   cluster_.execute(R"({"do":"heal"})");
   // A member would wait five minutes for the response to a JoinGroup. bring_back() opens the ports again.
   const bool drops_requests = std::ranges::any_of(script_.trial.faults, [](const faults::Fault& fault) {
-    return fault.point.starts_with("kafka.request.") && fault.action.starts_with("drop_");
+    return wt::point_serves(fault.point, wt::FaultProtocol::kafka, wt::FaultRequest::any) &&
+           fault.action.starts_with("drop_");
   });
   for (const int broker : drops_requests ? cluster_.brokers() : std::vector<int>())
     cluster_.execute(json::serialize(json::object{{"do", "close_port"}, {"broker", broker}}));

@@ -4,6 +4,8 @@
 #include <cinttypes>
 #include <cstdio>
 
+#include "absl/strings/str_cat.h"
+#include "harness/core/journal/json_access.h"
 #include "harness/core/timeline/text.h"
 
 namespace wavetank {
@@ -16,16 +18,49 @@ RunTally::~RunTally() {
                  faults_, runs_);
   if (runs_ > 0 && empty_runs_ == runs_)
     std::fputs("wavetank: No record was written by a client in any run of a campaign.\n", stderr);
+  std::fputs(omissions_text().c_str(), stderr);
+}
+
+void RunTally::put_omissions(const std::vector<wt::clients::Omission>& omissions,
+                             wt::cluster::json::object& details) {
+  if (omissions.empty()) return;
+  wt::cluster::json::array& all = details["omissions"].emplace_array();
+  for (const auto& [gap, sentence] : omissions)
+    all.push_back(wt::cluster::json::object{{"gap", static_cast<int>(gap)},
+                                            {"sentence", wt::harness::printable(sentence)}});
+}
+
+void RunTally::count_omissions(const wt::cluster::json::object& details) {
+  namespace fields = wt::harness::json_access;
+  constexpr std::size_t kMaxSentences = 8;
+  ++judged_runs_;
+  std::set<wt::clients::Gap> counted;
+  for (const auto& one : fields::items(fields::member(details, "omissions"))) {
+    const auto gap = static_cast<wt::clients::Gap>(fields::number_at(one, "gap"));
+    Omitted& omitted = omitted_[gap];
+    if (counted.insert(gap).second) ++omitted.runs;
+    if (omitted.sentences.size() < kMaxSentences) omitted.sentences.insert(fields::text_at(one, "sentence"));
+  }
+}
+
+std::string RunTally::omissions_text() const {
+  std::string text;
+  for (const auto& [gap, omitted] : omitted_) {
+    absl::StrAppend(&text, "wavetank: In ", omitted.runs, " of ",
+                    wt::harness::counted(static_cast<std::int64_t>(judged_runs_), "run"), ", ",
+                    std::string(gap_name(gap).reason), ":\n");
+    for (const std::string& sentence : omitted.sentences) absl::StrAppend(&text, "  ", sentence, "\n");
+  }
+  return text;
 }
 
 void RunTally::add_search(const Result& result) {
-  for (const std::string_view start : {kNoAddressNote, kNoRecordNote, kUnjudgedNote, kAdministeredNote})
-    print_once(result, start);
+  print_once(result, kNoAddressNote);
+  print_once(result, kNoRecordNote);
 }
 
 void RunTally::add_run(const Result& result, std::uint64_t faults, bool prints_progress) {
-  for (const std::string_view start : {kNoAddressNote, kUnjudgedNote, kAdministeredNote})
-    print_once(result, start);
+  print_once(result, kNoAddressNote);
   ++runs_;
   if (std::ranges::count(result.notes, kNoRecordNote) > 0) ++empty_runs_;
   faults_ += faults;
@@ -33,11 +68,9 @@ void RunTally::add_run(const Result& result, std::uint64_t faults, bool prints_p
   prints_progress_ = prints_progress;
 }
 
-void RunTally::print_once(const Result& result, std::string_view start) {
-  for (const std::string& note : result.notes) {
-    if (note.starts_with(start) && printed_.insert(start).second)
-      std::fprintf(stderr, "wavetank: %s\n", wt::harness::printable(note).c_str());
-  }
+void RunTally::print_once(const Result& result, std::string_view note) {
+  if (std::ranges::count(result.notes, note) > 0 && printed_.insert(note).second)
+    std::fprintf(stderr, "wavetank: %s\n", std::string(note).c_str());
 }
 
 }  // namespace sim

@@ -3,10 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "harness/check/history/findings.h"
+#include "sim/cluster/json_fields.h"
 #include "wavetank/campaign.h"
 
 namespace wavetank {
@@ -18,11 +22,6 @@ inline constexpr std::string_view kNoRecordNote =
 inline constexpr std::string_view kNoAddressNote =
     "The function has asked for an address, but a campaign's cluster has no sockets, so no real client has "
     "connected. Use simulated clients or a sim::Process.";
-inline constexpr std::string_view kAdministeredNote =
-    "A run was judged only in part, because a request to Pulsar's admin API may have removed messages or "
-    "moved subscriptions. The models of records, offsets, positions, responses and schemas were off.";
-inline constexpr std::string_view kUnjudgedNote =
-    "The broker's guarantees were not checked in a run, because ";
 
 class RunTally {
  public:
@@ -31,15 +30,28 @@ class RunTally {
   RunTally& operator=(const RunTally&) = delete;
   ~RunTally();
 
+  // A run may be played in another process, so what its judge has left out travels in its details.
+  static void put_omissions(const std::vector<wt::clients::Omission>& omissions,
+                            wt::cluster::json::object& details);
+  void count_omissions(const wt::cluster::json::object& details);
+  // Returns a line for each reason, with the number of runs that had it, and some of their sentences below
+  // it.
+  std::string omissions_text() const;
   // These take the results of run() and of run_with().
   void add_search(const Result& result);
   void add_run(const Result& result, std::uint64_t faults, bool prints_progress);
 
  private:
-  // Prints the first note that begins so.
-  void print_once(const Result& result, std::string_view start);
+  void print_once(const Result& result, std::string_view note);
 
+  struct Omitted {
+    std::uint64_t runs = 0;
+    std::set<std::string> sentences;
+  };
+
+  std::map<wt::clients::Gap, Omitted> omitted_;
   std::set<std::string_view> printed_;
+  std::uint64_t judged_runs_ = 0;
   std::uint64_t runs_ = 0;
   std::uint64_t empty_runs_ = 0;
   std::uint64_t faults_ = 0;

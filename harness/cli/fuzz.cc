@@ -316,7 +316,7 @@ void sum_up(const FuzzArguments& arguments, const fuzzer::Report& report, std::u
             double gone_s) {
   const double rate = static_cast<double>(report.progress.done) / std::max(gone_s, 0.001);
   std::map<std::string, std::uint64_t> gaps;
-  for (const auto& [gap, runs] : report.gaps) gaps.emplace(scenario::gap_name(gap).id, runs);
+  for (const auto& [gap, runs] : report.gaps) gaps.emplace(clients::gap_name(gap).id, runs);
   if (arguments.json) {
     json::object out;
     out["runs"] = report.progress.done;
@@ -385,8 +385,8 @@ void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
   }
   std::printf("Some check was left out in so many runs:\n");
   for (const auto& [id, count] : runs_by_gap) {
-    const auto* const known = std::ranges::find(scenario::kGapNames, id, &scenario::GapName::id);
-    const std::string reason(known == scenario::kGapNames.end() ? printable(id) : known->reason);
+    const auto* const known = std::ranges::find(clients::kGapNames, id, &clients::GapName::id);
+    const std::string reason(known == clients::kGapNames.end() ? printable(id) : known->reason);
     std::printf("%9llu  %s\n", static_cast<unsigned long long>(count), reason.c_str());
   }
 }

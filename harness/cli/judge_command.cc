@@ -17,7 +17,9 @@ namespace {
 namespace json = cluster::json;
 
 // The kinds of mistakes that this history tells too little for.
-std::vector<std::string> not_judged(const scenario::WrittenHistory& written) {
+std::vector<std::string> not_judged(const scenario::WrittenHistory& written,
+                                    const std::set<clients::AnomalyKind>& ambiguous) {
+  using clients::AnomalyKind;
   const std::vector<clients::History::Client>& clients = written.history.clients;
   const auto any = [&clients](const auto& is_so) {
     return std::any_of(clients.begin(), clients.end(), is_so);
@@ -28,18 +30,22 @@ std::vector<std::string> not_judged(const scenario::WrittenHistory& written) {
   const auto lacks_key = [&written](const clients::History::Write& write) {
     return !write.key && write.offset >= 0 && written.audit.compacted.contains(write.place.first);
   };
-  if (!audited || std::ranges::any_of(written.history.writes, lacks_key)) kinds.emplace_back("lost");
+  if (!audited || std::ranges::any_of(written.history.writes, lacks_key))
+    kinds.push_back(anomaly_name(AnomalyKind::lost));
   if (written.audit.committed.empty()) {
-    kinds.emplace_back("torn");
+    kinds.push_back(anomaly_name(AnomalyKind::torn));
     if (!audited || any([](const auto& client) { return client.read_committed; }))
-      kinds.emplace_back("skipped");
+      kinds.push_back(anomaly_name(AnomalyKind::skipped));
   }
   const bool groups = any([](const auto& client) { return !client.group.empty(); });
   if (groups && (written.audit.committed.empty() || written.audit.drained.empty()))
-    kinds.emplace_back("unseen");
+    kinds.push_back(anomaly_name(AnomalyKind::unseen));
   const auto ends_untold = [](const auto& one) { return one.fate == clients::Fate::done && one.ending == 0; };
-  if (std::ranges::any_of(written.history.transactions, ends_untold)) kinds.emplace_back("early-read");
-  if (!written.history.deliveries.empty() && written.audit.emptied.empty()) kinds.emplace_back("undelivered");
+  if (std::ranges::any_of(written.history.transactions, ends_untold))
+    kinds.push_back(anomaly_name(AnomalyKind::early_read));
+  if (!written.history.deliveries.empty() && written.audit.emptied.empty())
+    kinds.push_back(anomaly_name(AnomalyKind::undelivered));
+  for (const AnomalyKind kind : ambiguous) kinds.push_back(anomaly_name(kind));
   return kinds;
 }
 
@@ -50,18 +56,20 @@ std::string joined(const std::vector<std::string>& words) {
 }
 
 void print(const JudgeArguments& arguments, const scenario::WrittenHistory& written,
-           const std::vector<clients::Anomaly>& anomalies) {
+           const std::vector<clients::Anomaly>& anomalies, const std::vector<std::string>& missing) {
   const clients::History& history = written.history;
-  const std::vector<std::string> missing = not_judged(written);
   const std::size_t reads = history.reads.size() + history.deliveries.size();
   if (!arguments.json) {
     for (const clients::Anomaly& anomaly : anomalies)
-      std::printf("%s: %s\n", check_title(check_id(anomaly.kind)).c_str(), printable(anomaly.what).c_str());
+      std::printf("%s: %s\n", check_title(check_name(anomaly.kind)).c_str(), printable(anomaly.what).c_str());
     std::printf("%zu writes and %zu reads of %zu clients: %s\n", written.sends, reads, history.clients.size(),
                 anomalies.empty() ? "no anomaly found" : "anomalies found");
     if (!missing.empty())
       std::printf("Not checked, because the history has too little information: %s.\n",
                   joined(missing).c_str());
+    if (!history.writes.empty() &&
+        std::ranges::count(history.writes, clients::Fate::done, &clients::History::Write::fate) == 0)
+      std::puts("No send was acknowledged, so nothing was shown about writes.");
     return;
   }
   json::object out;
@@ -70,7 +78,7 @@ void print(const JudgeArguments& arguments, const scenario::WrittenHistory& writ
   out["reads"] = reads;
   json::array list;
   for (const clients::Anomaly& anomaly : anomalies)
-    list.push_back(json::object{{"check", "history." + anomaly.kind}, {"problem", anomaly.what}});
+    list.push_back(json::object{{"check", check_name(anomaly.kind)}, {"problem", anomaly.what}});
   out["findings"] = std::move(list);
   out["not_judged"] = json::array(missing.begin(), missing.end());
   std::printf("%s\n", json::serialize(out).c_str());
@@ -92,8 +100,9 @@ int judge(const JudgeArguments& arguments) {
                  printable(message_of(written.status())).c_str());
     return kExitDamaged;
   }
-  const std::vector<clients::Anomaly> anomalies = scenario::anomalies_of(*written);
-  print(arguments, *written, anomalies);
+  std::set<clients::AnomalyKind> ambiguous;
+  const std::vector<clients::Anomaly> anomalies = scenario::anomalies_of(*written, &ambiguous);
+  print(arguments, *written, anomalies, not_judged(*written, ambiguous));
   return anomalies.empty() ? 0 : kExitUnsafe;
 }
 

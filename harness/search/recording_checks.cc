@@ -25,7 +25,7 @@ StatusOr<RecordingCheck> check_recording(const std::string& path, const oracle::
   for (const auto& [label, anomaly] : {std::pair("ABORTED-READ  ", find_aborted_read(*history, roles, true)),
                                        std::pair("FOREIGN-COMMIT  ", find_foreign_commit(*history, roles))}) {
     if (!anomaly) continue;
-    check.text += label + printable(anomaly->sentence) + "\n";
+    check.text += label + printable(anomaly->what) + "\n";
     check.has_anomaly = true;
   }
   if (summary.warnings.empty() && !check.has_anomaly) check.text += "There are no warnings.\n";

@@ -154,13 +154,16 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
   }
   if (mine == partitions_.end() && log_store_ != nullptr) {
     const PartitionSettings settings = settings_of(image, topic);
-    mine = partitions_.emplace(key, log_store_->make(topic, {topic.name, number, id()}, settings)).first;
+    mine = partitions_
+               .emplace(key, log_store_->make(topic, {topic.name, number, id(), topic.topic_id}, settings))
+               .first;
   }
   if (mine == partitions_.end()) {
     PartitionIdentity identity;
     identity.topic = topic.name;
     identity.index = number;
     identity.broker = id();
+    identity.topic_id = topic.topic_id;
     auto log = std::make_unique<SharedLog>(*storage_, stream_key(topic.topic_id, number), topic.name,
                                            controller::storage_profile_of(image, topic.name));
     auto partition = std::make_shared<Partition>(process_, rules_, std::move(identity), std::move(log));

@@ -19,6 +19,7 @@
 #include "sim/broker/verifications.h"
 #include "sim/faults/rules.h"
 #include "sim/formats/records/batch_validation.h"
+#include "sim/formats/uuid.h"
 #include "sim/kernel/sync.h"
 
 namespace wt::broker {
@@ -84,6 +85,8 @@ struct PartitionSettings {
 
 struct ProduceResult;
 
+enum class Writer : std::uint8_t { broker, client, command, load };
+
 struct AdmissionOptions {
   formats::AppendOrigin origin = formats::AppendOrigin::kClient;
   std::string_view client_id;  // for fault rules
@@ -94,6 +97,10 @@ struct AdmissionOptions {
   // followed learns through `appended` where its records are.
   DurationNs replication_timeout_ns = 30 * kSecond_ns;
   ProduceResult* appended = nullptr;
+  // These tell the observer who has sent the records. Only a Produce has the last two.
+  Writer writer = Writer::broker;
+  std::int32_t correlation_id = 0;
+  std::uint64_t connection = 0;
 };
 
 struct ProduceResult {
@@ -137,6 +144,7 @@ struct PartitionIdentity {
   std::string topic;
   std::int32_t index = 0;
   std::int32_t broker = -1;
+  Uuid topic_id{};
   std::string name() const { return topic + "-" + std::to_string(index); }
 };
 
@@ -150,6 +158,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   ~Partition();
 
   const PartitionIdentity& identity() const noexcept { return identity_; }
+  const Kernel& kernel() const noexcept { return process_.kernel(); }
   void set_settings(const PartitionSettings& settings);
   const PartitionSettings& settings() const noexcept { return settings_; }
   // Makes this one replica of a replicated log. It must be called before the partition gets a role.
@@ -191,7 +200,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   Task<ProduceResult> end_transaction(const TransactionEnd& end, const AdmissionOptions& options);
   // Appends what another front end than Kafka's has judged: all of it, one behind the other, or nothing. The
   // broker's part of the headers is set here.
-  Task<ProduceResult> append(const std::vector<formats::Entry>& entries);
+  Task<ProduceResult> append(const std::vector<formats::Entry>& entries, Writer writer = Writer::client);
   Ordinals ordinals() const { return log_->ordinals(); }
   // Entries from `offset` on, below `upper_offset`.
   Task<StatusOr<LogRead>> read(std::int64_t offset, const LogReadLimits& limits) {
@@ -293,6 +302,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
   Refusal check_transaction(const formats::EntryHeader& batch, const AdmissionOptions& options,
                             const ProducerStates& known) const;
   Group take_queue();
+  void report_appends(const Group& group) const;
+  void report_stored(const ProduceResult& result, std::size_t entries) const;
   Task<void> commit(Write& write);
   void commit_now();
   // False when the group is not in the log, and its writes have their answers.

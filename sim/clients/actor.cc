@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "sim/clients/share_consumer.h"
 #include "sim/kafka/wire/trace_text.h"
 #include "sim/kernel/random.h"
@@ -71,6 +70,15 @@ History::Subscription subscription_of(const PulsarConsumerOptions& consumer) {
   return out;
 }
 
+History::Change change_of(const Operation& operation) {
+  using Kind = History::Change::Kind;
+  const History::Place place(operation.batch.topic, operation.batch.partition);
+  if (operation.kind == Operation::Kind::create_topic)
+    return {Kind::create_topic, place, operation.partitions};
+  if (operation.kind == Operation::Kind::delete_topic) return {Kind::delete_topic, place};
+  return {Kind::delete_records, place, operation.offset};
+}
+
 }  // namespace
 
 Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOptions& options,
@@ -86,6 +94,7 @@ Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOpti
     self = {options_.name, once, committed};
     if (shares) self.group = options_.consumer->member.group;
     if (shares) self.topics = options_.consumer->member.topics;
+    self.is_admin = options_.admin;
     self.publishes = options_.pulsar_producer.has_value();
     self.leader_acks = options_.producer && options_.producer->acks == 1;
     if (options_.producer) self.transactional_id = options_.producer->transactional_id;
@@ -98,7 +107,7 @@ Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOpti
   if (options_.admin) admin_ = std::make_unique<KafkaAdmin>(process_, surroundings_, options_.name);
   if (options_.pulsar_producer) {
     pulsar_producer_ =
-        std::make_unique<PulsarProducer>(process_, surroundings_, *options_.pulsar_producer, history_);
+        std::make_unique<PulsarProducer>(process_, surroundings_, *options_.pulsar_producer, history_, self_);
     pulsar_ = pulsar_producer_.get();
   }
   if (options_.pulsar_consumer) {
@@ -290,17 +299,18 @@ Task<Outcome> Actor::perform_with_pulsar(const Operation& operation) {
 }
 
 Task<Outcome> Actor::administer(const Operation& operation) {
+  if (operation.kind == Operation::Kind::request) co_return co_await exchange(*operation.request);
+  const auto confirm = begin_changes(history_, {change_of(operation)});
   Outcome outcome;
   const std::string& topic = operation.batch.topic;
   if (operation.kind == Operation::Kind::create_topic) {
     outcome.result = co_await admin_->create_topic(topic, operation.partitions);
   } else if (operation.kind == Operation::Kind::delete_topic) {
     outcome.result = co_await admin_->delete_topic(topic);
-  } else if (operation.kind == Operation::Kind::request) {
-    outcome = co_await exchange(*operation.request);
   } else {
     outcome.result = co_await admin_->delete_records(topic, operation.batch.partition, operation.offset);
   }
+  if (outcome.result.ok()) confirm();
   co_return outcome;
 }
 
@@ -308,9 +318,6 @@ Task<Outcome> Actor::exchange(const WrittenRequest& request) {
   const std::string api(request.api->name);
   const std::size_t index = history_ == nullptr ? 0 : history_->exchanges.size();
   if (history_ != nullptr) {
-    // Such a request can change the records of a share group behind the back of the history checker.
-    if ((absl::StrContains(api, "Share") && !absl::StrContains(api, "Describe")) || api == "DeleteGroups")
-      history_->clients[self_].share = History::ShareMember{"", false};
     history_->exchanges.push_back(
         {api, kafka::trace_text(request.body.table(), request.body.object(), request.version), "",
          ++history_->last});

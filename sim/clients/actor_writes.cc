@@ -39,13 +39,15 @@ Task<Outcome> Actor::send(const Operation& operation, std::span<const Received> 
   for (std::string& value : unique.values) {
     if (operation.numbers_values) absl::StrReplaceAll({{"%", std::to_string(next_value_++)}}, &value);
   }
-  const std::vector<Outgoing> batches = divided(std::move(unique), operation.batches);
+  std::vector<Outgoing> batches = divided(std::move(unique), operation.batches);
   std::size_t first = history_ == nullptr ? 0 : history_->writes.size();
-  for (const Outgoing& batch : batches) {
+  for (Outgoing& batch : batches) {
     for (std::size_t i = 0; history_ != nullptr && i < batch.values.size(); ++i) {
       const std::size_t number = history_->writes.size() - first;
       History::Write& write = history_->writes.emplace_back(write_from(batch, i));
       write.client = self_;
+      write.send = static_cast<std::uint32_t>(history_->writes.size());
+      if (i == 0) batch.send = write.send;
       write.transaction = transaction_;
       write.begun = ++history_->last;
       if (!inputs.empty())
@@ -56,6 +58,7 @@ Task<Outcome> Actor::send(const Operation& operation, std::span<const Received> 
   Outcome outcome;
   if (producer_ != nullptr) {
     sent = co_await producer_->send(batches);
+    if (history_ != nullptr) history_->clients[self_].producer_ids.insert(producer_->producer_id());
   } else {
     sent = co_await pulsar_producer_->send(batches);
     outcome.entry = sent.front().entry;

@@ -246,7 +246,11 @@ Task<bool> GroupMember::sync(const kafka::JoinGroupResponse& joined) {
   request.protocol_type = kProtocolType;
   request.protocol_name = kAssignor;
   assigned_.clear();
-  if (joined.leader == id_ && !joined.skip_assignment) co_await assign(joined, request);
+  // A static leader that returns assigns nothing, but must watch the group's topics for new partitions
+  // (KIP-814).
+  if (joined.leader == id_) co_await assign(joined, request);
+  has_skipped_assignment_ = joined.skip_assignment;
+  if (joined.skip_assignment) request.assignments.clear();
   const std::int32_t coordinator = co_await client_.coordinator(CoordinatorOf::group, options_.group);
   const StatusOr<kafka::SyncGroupResponse> synced =
       co_await client_.ask<kafka::SyncGroupResponse>(coordinator, 14, 5, request);

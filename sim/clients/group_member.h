@@ -52,6 +52,13 @@ class GroupMember {
   // Grows whenever it is given partitions.
   std::uint64_t round() const noexcept { return round_; }
   const std::vector<TopicPartition>& partitions() const noexcept { return partitions_; }
+  // Whether it leads with its predecessor's assignment, and already knew of the partition when it took that
+  // over.
+  bool has_inherited(const TopicPartition& partition) const {
+    const auto count = assigned_.find(partition.first);
+    return has_skipped_assignment_ && count != assigned_.end() &&
+           std::cmp_less(partition.second, count->second);
+  }
   kafka::ErrorCode failure() const noexcept { return failure_; }
 
  private:
@@ -86,6 +93,7 @@ class GroupMember {
   bool says_all_ = false;                        // … once more, with the next one
   std::map<std::string, std::size_t> assigned_;  // as the leader: partitions by topic, 0 of an unknown one
   TimeNs looked_ns_ = 0;                         // at these anew
+  bool has_skipped_assignment_ = false;
   bool placed_ = false;
   bool left_ = false;
   std::uint64_t round_ = 0;

@@ -1,5 +1,5 @@
-// What clients did and saw, for whoever judges a run. Only what a broker knew of leaders and configs comes
-// from the cluster's inside.
+// What clients did and saw, for whoever judges a run. Simulated clients write their own part, and the
+// witness of harness/check adds the sends of everybody else.
 #pragma once
 
 #include <cstdint>
@@ -38,6 +38,8 @@ struct History {
     std::string group;
     bool from_start = false;  // It has made its group start at the beginning of each partition.
   };
+  // The witness knows the sends of all but the first kind from their appends alone.
+  enum class Origin : std::uint8_t { simulated, real_client, raw_request, command, load, broker };
   struct Client {
     std::string name;
     bool once = false;                     // its producer is idempotent: a record is there once
@@ -51,6 +53,9 @@ struct History {
     std::optional<ShareMember> share = std::nullopt;  // of a share consumer, which also has `topics`
     std::string transactional_id = {};
     bool transforms = false;  // Its group's offsets move only in its transactions.
+    bool is_admin = false;
+    Origin origin = Origin::simulated;
+    std::set<std::int64_t> producer_ids = {};
   };
   // All of a record besides the bytes of its value. A history of real clients has none.
   struct Contents {
@@ -79,6 +84,11 @@ struct History {
     std::optional<Contents> contents = std::nullopt;
     bool is_in_batch = false;                                            // Its batch has further records.
     std::optional<std::pair<Place, std::int64_t>> input = std::nullopt;  // It was made from this record.
+    // It identifies the record, and is its place in `writes` + 1. A history file has 0, and only the value.
+    std::uint32_t send = 0;
+    bool may_be_copied = false;  // A setting kept its leader from recognising a retry.
+    bool is_in_deleted_topic = false;
+    bool is_opaque = false;  // It is a chunk, or a delayed or encrypted message.
   };
   struct Read {
     std::uint32_t client = 0;
@@ -90,6 +100,7 @@ struct History {
     std::optional<Contents> contents = std::nullopt;
     std::int64_t fetch_offset = -1;  // Only the first record of a response has it.
     std::int32_t leader_epoch = -1;
+    std::uint32_t send = 0;  // The Write::send that was appended at this position.
   };
   // A Pulsar consumer has handed a message to its application.
   struct Delivery {
@@ -109,6 +120,15 @@ struct History {
     std::optional<std::string> own_key = std::nullopt;  // It is the key that a Kafka consumer sees.
     std::optional<Contents> contents = std::nullopt;
     Packing packing = Packing::single;
+    std::uint32_t send = 0;  // As `Read::send`.
+  };
+  // A broker has admitted a Pulsar producer to a partition.
+  struct Attachment {
+    std::uint32_t client = 0;
+    Place place;
+    std::optional<std::uint64_t> exclusive_epoch;
+    Moment asked = 0;
+    Moment confirmed = 0;
   };
   // A Pulsar consumer has moved its subscription by a seek, or by deleting it and subscribing again.
   struct Seek {
@@ -147,6 +167,17 @@ struct History {
     Moment ended = 0;
     std::optional<Place> led =
         std::nullopt;  // The broker was the rightful leader of this partition throughout.
+  };
+  // An admin client or a command has asked for a change, other than by a raw request.
+  struct Change {
+    enum class Kind : std::uint8_t { create_topic, delete_topic, delete_records, set_config };
+    Kind kind = Kind::create_topic;
+    Place place;
+    std::int64_t number = -1;  // The partition count, or the first offset that stays.
+    std::string key = {};      // These two are a config of the topic.
+    std::string value = {};
+    Moment begun = 0;
+    Moment confirmed = 0;
   };
   // Pulsar's compaction of a partition has finished.
   struct Compaction {
@@ -239,9 +270,21 @@ struct History {
   std::vector<OffsetWrite> offset_writes;
   std::vector<OffsetRead> offset_reads;
   std::vector<Seek> seeks;
+  std::vector<Attachment> attachments;
   std::vector<LastMessageId> last_message_ids;
   std::vector<SchemaUse> schema_uses;
   std::vector<Exchange> exchanges;
+  std::vector<Change> changes;
 };
+
+// Notes changes in a history, which may be null. Call the result once they are confirmed.
+inline auto begin_changes(History* history, const std::vector<History::Change>& changes) {
+  const std::size_t first = history == nullptr ? 0 : history->changes.size();
+  const std::size_t count = history == nullptr ? 0 : changes.size();
+  for (std::size_t i = 0; i < count; ++i) history->changes.emplace_back(changes[i]).begun = ++history->last;
+  return [history, first, count] {
+    for (std::size_t i = 0; i < count; ++i) history->changes[first + i].confirmed = ++history->last;
+  };
+}
 
 }  // namespace wt::clients

@@ -113,13 +113,19 @@ Task<Result> KafkaAdmin::send(const WrittenRequest& request, std::string& respon
     response = "{}";
     co_return connection->send_only(*request.api, request.version, produce).ok() ? Result() : lost;
   }
-  const auto& leadership = client_.surroundings().leadership;
-  const Leadership before = leadership ? leadership(request.topic, request.partition) : Leadership();
+  const auto leadership = [&] {
+    const Surroundings& around = client_.surroundings();
+    if (!around.leadership) return Leadership();
+    const bool is_for_group = request.topic.empty() && request.coordinator == CoordinatorOf::group;
+    return is_for_group ? around.group_leadership(request.coordinator_key)
+                        : around.leadership(request.topic, request.partition);
+  };
+  const Leadership before = leadership();
   const DurationNs more_ns = request.wait_ns - kDefaultRequestTimeout_ns;
   const StatusOr<AnyMessage> answer =
       co_await client_.exchange(broker, *request.api, request.version, request.body.object(), more_ns);
   if (!answer.ok()) co_return lost;
-  has_reached_leader_ = before.broker == broker && before == leadership(request.topic, request.partition);
+  has_reached_leader_ = before.broker == broker && before == leadership();
   response = kafka::trace_text(answer->table(), answer->object(), request.version);
   co_return Result();
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/clients/patience.h"
+#include "sim/faults/observer.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/metadata.h"
 
@@ -65,14 +66,19 @@ Task<StatusOr<kafka::AnyMessage>> KafkaClient::exchange(std::int32_t broker, con
 
 Task<std::vector<kafka::AnyMessage>> KafkaClient::pipeline(std::int32_t broker, const kafka::ApiSpec& api,
                                                            kafka::Version version,
-                                                           const std::vector<const void*>& bodies) {
+                                                           const std::vector<const void*>& bodies,
+                                                           const std::vector<std::uint32_t>& sends) {
   std::vector<kafka::AnyMessage> responses;
   KafkaConnection* const connection = co_await reach(broker);
   if (connection == nullptr) co_return responses;
   const Patience patience(process_, *surroundings_.streams, connection->id(), request_timeout_ns_);
   std::int32_t correlation_id = connection->next_correlation_id();
   bool is_sent = true;
-  for (const void* const body : bodies) is_sent = is_sent && connection->send_only(api, version, body).ok();
+  for (std::size_t i = 0; is_sent && i < bodies.size(); ++i) {
+    if (Observer* const observer = process_.kernel().observer())
+      observer->on_kafka_send(sends[i], connection->id(), connection->next_correlation_id());
+    is_sent = connection->send_only(api, version, bodies[i]).ok();
+  }
   for (; is_sent && responses.size() < bodies.size(); ++correlation_id) {
     StatusOr<kafka::AnyMessage> response = co_await connection->response(api, version, correlation_id);
     if (!response.ok()) break;

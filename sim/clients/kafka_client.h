@@ -94,7 +94,8 @@ class KafkaClient {
   // Sends all requests before it reads a response. Returns the responses up to the first that is missing.
   Task<std::vector<kafka::AnyMessage>> pipeline(std::int32_t broker, const kafka::ApiSpec& api,
                                                 kafka::Version version,
-                                                const std::vector<const void*>& bodies);
+                                                const std::vector<const void*>& bodies,
+                                                const std::vector<std::uint32_t>& sends);
 
   // Asks the coordinator of `key` until it says what another try would not change, or the time is over.
   // `code_of` finds the error in the answer. While the coordinator does not know `needed_topic`, the client

@@ -123,7 +123,7 @@ kafka::ProduceRequest KafkaProducer::request_of(const Outgoing& batch, std::int3
 }
 
 Task<std::vector<KafkaProducer::Attempt>> KafkaProducer::try_to_send(
-    const Place& place, const std::vector<const void*>& requests) {
+    const Place& place, const std::vector<const void*>& requests, const std::vector<std::uint32_t>& sends) {
   std::vector<Attempt> attempts(requests.size());
   const std::int32_t leader = co_await client_.leader(place.first, place.second);
   if (leader < 0) {
@@ -135,7 +135,8 @@ Task<std::vector<KafkaProducer::Attempt>> KafkaProducer::try_to_send(
   const bool adds = !transactional() || *raising_;
   const auto version = static_cast<kafka::Version>(adds ? kAddingProduce : kAddingProduce - 1);
   const kafka::ApiSpec* const api = kafka::find_api(0);
-  std::vector<kafka::AnyMessage> responses = co_await client_.pipeline(leader, *api, version, requests);
+  std::vector<kafka::AnyMessage> responses =
+      co_await client_.pipeline(leader, *api, version, requests, sends);
   for (std::size_t i = 0; i < responses.size(); ++i) {
     const auto& topics = responses[i].get<kafka::ProduceResponse>()->responses;
     if (topics.empty()) continue;
@@ -178,9 +179,12 @@ Task<std::vector<Sent>> KafkaProducer::send(const std::vector<Outgoing>& batches
   if (transactional()) in_transaction_.insert(place);
   for (bool again = true; again;) {
     std::vector<const void*> requests;
-    requests.reserve(in_flight.size());
-    for (const auto& [index, request] : in_flight) requests.push_back(&request);
-    const std::vector<Attempt> attempts = co_await try_to_send(place, requests);
+    std::vector<std::uint32_t> sends;
+    for (const auto& [index, request] : in_flight) {
+      requests.push_back(&request);
+      sends.push_back(batches[index].send);
+    }
+    const std::vector<Attempt> attempts = co_await try_to_send(place, requests, sends);
     auto batch = in_flight.begin();
     for (const Attempt& attempt : attempts) {
       const bool is_stored = take_attempt(attempt, batch == in_flight.begin(), sent[batch->first]);

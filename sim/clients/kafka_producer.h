@@ -38,6 +38,7 @@ struct Outgoing {
   RecordHeaders headers{};                     // Each record gets all of them.
   std::optional<std::int64_t> timestamp_ms{};  // The first record's. Each further one is a millisecond later.
   bool has_tombstones = false;                 // An empty value is sent as null.
+  std::uint32_t send = 0;                      // The Write::send of the first record, or 0 without a history.
 
   bool is_null(std::size_t index) const { return has_tombstones && values[index].empty(); }
   std::int64_t timestamp_of(std::size_t index, std::int64_t default_ms) const {
@@ -120,7 +121,8 @@ class KafkaProducer {
   Task<Result> add_partition(const Place& place);
   Task<Result> learn_version();
   kafka::ProduceRequest request_of(const Outgoing& batch, std::int32_t sequence);
-  Task<std::vector<Attempt>> try_to_send(const Place& place, const std::vector<const void*>& requests);
+  Task<std::vector<Attempt>> try_to_send(const Place& place, const std::vector<const void*>& requests,
+                                         const std::vector<std::uint32_t>& sends);
   // Returns whether the batch is stored. Only the first of those in flight can be refused for good.
   static bool take_attempt(const Attempt& attempt, bool is_first, Sent& sent);
   void lose_sequence(kafka::ErrorCode error);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/faults/observer.h"
 #include "sim/formats/crc32c.h"
 #include "sim/pulsar/schemas/types.h"
 #include "sim/pulsar/wire/commands_schema.h"
@@ -21,6 +22,7 @@ void PulsarProducer::ask_for_place(Link& link) {
   command.epoch = link.attempt;
   command.producer_access_mode = options_.access_mode;
   command.topic_epoch = parts_[link.partition].topic_epoch;
+  if (history_ != nullptr) parts_[link.partition].asked = ++history_->last;
   link.connection.send(command);
 }
 
@@ -37,6 +39,14 @@ void PulsarProducer::on_frame(Link& link, const pulsar::Frame& frame) {
     link.queued = !success->producer_ready;
     if (!link.attached) return;
     part.topic_epoch = success->topic_epoch;
+    if (history_ != nullptr) {
+      const bool is_shared = options_.access_mode == pulsar::AccessMode::shared;
+      history_->attachments.push_back({self_,
+                                       {common_.topic, static_cast<std::int32_t>(link.partition)},
+                                       is_shared ? std::nullopt : std::optional(part.topic_epoch.value_or(0)),
+                                       part.asked,
+                                       ++history_->last});
+    }
     if (common_.schema) part.schema_version = success->schema_version;
     end_schema_use(link.schema_use, Fate::done, success->schema_version);
     // It goes on where a former producer of its name has left off.
@@ -100,6 +110,7 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
     payload = Slice::copy_of(formats::compress(formats::Codec::kZstd, payload.bytes()));
   }
   const Slice entry = formats::make_pulsar_payload(metadata, payload);
+  if (Observer* const observer = process_.kernel().observer()) observer->on_pulsar_send(batch.send, entry);
   SliceList frames;
   pulsar::append_message_frame(frames, pulsar::CommandType::send, pulsar::CommandSend::kTable, &command,
                                formats::crc32c(entry.bytes()), entry);

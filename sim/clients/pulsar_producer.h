@@ -21,8 +21,8 @@ struct PulsarProducerOptions {
 class PulsarProducer final : public PulsarClient {
  public:
   PulsarProducer(Process& process, const Surroundings& surroundings, const PulsarProducerOptions& options,
-                 History* history = nullptr)
-      : PulsarClient(process, surroundings, options.common, history), options_(options) {}
+                 History* history = nullptr, std::uint32_t self = 0)
+      : PulsarClient(process, surroundings, options.common, history), options_(options), self_(self) {}
 
   // One value is a plain message, several are a batch.
   Task<std::vector<Sent>> send(const std::vector<Outgoing>& batches);
@@ -39,6 +39,7 @@ class PulsarProducer final : public PulsarClient {
     std::uint64_t next_sequence = 0;
     std::optional<std::uint64_t> topic_epoch;  // under which it had the partition for itself
     std::optional<Slice> schema_version;
+    History::Moment asked = 0;    // It last asked for its place at this moment.
     std::vector<Flight> flights;  // The batches of the last send.
   };
 
@@ -51,6 +52,7 @@ class PulsarProducer final : public PulsarClient {
   SliceList frames_of(const Outgoing& batch, std::uint64_t sequence) const;
 
   PulsarProducerOptions options_;
+  std::uint32_t self_;  // Its place in the history.
   std::vector<Part> parts_;
 };
 

@@ -289,6 +289,7 @@ void ShareConsumer::take(std::int32_t broker, const PartitionId& id, const Sourc
       held->second.record.value = optional_text(record.value);
       held->second.record.headers = copy_headers(record);
       held->second.record.timestamp_ms = record.timestamp;
+      held->second.record.leader_epoch = header->partition_leader_epoch;
     }
   }
   for (auto& [offset, held] : acquired) {
@@ -298,8 +299,8 @@ void ShareConsumer::take(std::int32_t broker, const PartitionId& id, const Sourc
       history_->acquisitions.back().brokers_epoch = source.brokers_epoch;
       // No order is promised, so each record is a reading session of its own.
       const History::Moment seen = moment();
-      history_->reads.push_back(
-          {self_, seen, source.name, offset, held.record.value.value_or(""), seen, held.record.contents()});
+      history_->reads.push_back({self_, seen, source.name, offset, held.record.value.value_or(""), seen,
+                                 held.record.contents(), -1, held.record.leader_epoch});
     }
     buffered_.push_back(std::move(held));
   }

@@ -42,6 +42,7 @@ class Clients {
 
   // Tells the history that Pulsar's compaction has covered a partition up to the entry `horizon`.
   void note_compaction(const std::string& topic, std::int32_t partition, std::int64_t horizon);
+  clients::History* history() const noexcept { return history_; }  // It may be null.
 
   // No client may have that name yet.
   void add(const clients::ActorOptions& options);

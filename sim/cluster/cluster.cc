@@ -9,6 +9,7 @@
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/faults/observer.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/settings.h"
@@ -79,6 +80,9 @@ Cluster::Cluster(const ClusterOptions& options)
       streams_(kernel_, links_, StreamOptions{}),
       metadata_(metadata_limits(options)),
       rows_(std::make_unique<stream::CommitRows>(options_.cluster_id, rules_, links_, metadata_, objects_)) {
+  metadata_log_.set_listener([this](const controller::MetadataImage& now) {
+    if (Observer* const observer = kernel_.observer()) observer->on_metadata(*metadata_log_.image(), now);
+  });
   kernel_.warnings().set_strict(options_.strict);
   for (const auto& [name, message] : options_.warnings) warn(kernel_, name, message);
   if (options_.replicated) replication_ = std::make_shared<Replication>(*this);

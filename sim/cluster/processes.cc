@@ -7,6 +7,7 @@
 #include "sim/cluster/storage_services.h"
 #include "sim/config/resolver.h"
 #include "sim/config/rows.h"
+#include "sim/faults/observer.h"
 
 namespace wt::cluster {
 namespace {
@@ -78,6 +79,7 @@ void Cluster::restart(std::int32_t broker) {
 }
 
 void Cluster::pause(std::int32_t broker) {
+  observe(kernel_, {Intervention::Kind::stall});
   BrokerSlot* target = slot(broker);
   if (target == nullptr || !alive(*target)) return;
   kernel_.pause(target->process);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/faults/points.h"
 #include "sim/kafka/server/topic_aliases.h"
 #include "sim/registry/subjects.h"
 
@@ -39,7 +40,8 @@ json::object with_resolved_topics(const Cluster& cluster, json::object call) {
     return value != nullptr && value->is_string() ? view(value->get_string()) : std::string_view();
   };
   // At the schema registry, a rule's filter names a subject.
-  if (!text("point").starts_with("registry.")) resolve_topics_in(cluster, call.if_contains("topic"));
+  if (!point_speaks(text("point"), FaultProtocol::registry))
+    resolve_topics_in(cluster, call.if_contains("topic"));
   resolve_topics_in(cluster, call.if_contains("topics"));
   if (text("do") == "delete_topic" || (text("do") == "set_configs" && text("type") == "topic"))
     resolve_topics_in(cluster, call.if_contains("name"));

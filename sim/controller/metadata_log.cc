@@ -34,6 +34,7 @@ StatusOr<BodyPtr> MetadataLog::execute(NodeId, MessageBody& request) {
 void MetadataLog::record(const BatchPtr& batch, const ImagePtr& image) {
   WT_INVARIANT(image->end_offset() == batch->end_offset(), "controller.log.image",
                "the image that came with a batch is not the one that it leads to");
+  if (listener_) listener_(*image);
   image_ = image;
   recent_.push(batch, *image_);
 }

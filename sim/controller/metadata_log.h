@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 
 #include "sim/controller/image.h"
 #include "sim/controller/records.h"
@@ -79,6 +80,8 @@ class MetadataLog final : public DurableService {
   // Adds a batch that continues the log. A quorum keeps its committed batches here, for the cluster's checks.
   void record(const BatchPtr& batch, const ImagePtr& image);
 
+  // The listener gets each new image while image() is still the one before it.
+  void set_listener(std::function<void(const MetadataImage&)> listener) { listener_ = std::move(listener); }
   std::int64_t epoch() const noexcept { return epoch_; }
   MetadataOffset end_offset() const noexcept { return image_->end_offset(); }
   // Never null.
@@ -91,6 +94,7 @@ class MetadataLog final : public DurableService {
   std::int64_t epoch_ = 0;
   ImagePtr image_;
   RecentBatches recent_;
+  std::function<void(const MetadataImage&)> listener_;
 };
 
 }  // namespace wt::controller

@@ -2,6 +2,7 @@
 // there. points.inc has the list.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <initializer_list>
 #include <string_view>
@@ -46,23 +47,34 @@ constexpr bool is_client_action(FaultAction action) noexcept {
 // Rules number Pulsar's errors from here, so that no error of one protocol passes for an error of the other.
 inline constexpr std::int32_t kFirstPulsarError = 60'000;
 
-// A set of actions.
-class FaultActions {
+// A set of the values of an enumeration that has at most 64.
+template <class Enum>
+class EnumSet {
  public:
-  template <class... Actions>
-  constexpr explicit FaultActions(Actions... actions) noexcept : bits_((0u | ... | bit(actions))) {}
-  constexpr bool has(FaultAction action) const noexcept { return (bits_ & bit(action)) != 0; }
-  constexpr FaultActions operator|(FaultActions other) const noexcept {
+  template <class... Values>
+  constexpr explicit EnumSet(Values... values) noexcept : bits_((std::uint64_t{0} | ... | bit(values))) {}
+
+  constexpr bool has(Enum value) const noexcept { return (bits_ & bit(value)) != 0; }
+  constexpr EnumSet operator|(EnumSet other) const noexcept {
     other.bits_ |= bits_;
     return other;
   }
 
- private:
-  static constexpr std::uint32_t bit(FaultAction action) noexcept {
-    return 1u << static_cast<unsigned>(action);
+  constexpr EnumSet operator&(EnumSet other) const noexcept {
+    other.bits_ &= bits_;
+    return other;
   }
-  std::uint32_t bits_ = 0;
+  constexpr auto operator<=>(const EnumSet&) const = default;
+
+ private:
+  static constexpr std::uint64_t bit(Enum value) noexcept {
+    return std::uint64_t{1} << static_cast<unsigned>(value);
+  }
+
+  std::uint64_t bits_ = 0;
 };
+
+using FaultActions = EnumSet<FaultAction>;
 
 // What happens to processes and to time, which every point allows.
 inline constexpr FaultActions kAtEveryPoint(FaultAction::observe, FaultAction::crash,
@@ -74,50 +86,91 @@ inline constexpr FaultActions kAtEveryPoint(FaultAction::observe, FaultAction::c
 enum class FaultPath : std::uint8_t { storage, kafka, pulsar, transactions, other };
 inline constexpr std::size_t kFaultPaths = static_cast<std::size_t>(FaultPath::other) + 1;
 
-constexpr FaultPath path_of(std::string_view point) noexcept {
-  // All that an append passes, and a read of what it left.
-  for (const std::string_view prefix : {"append.", "metadata.", "objects.", "broker.derived."}) {
-    if (point.starts_with(prefix)) return FaultPath::storage;
-  }
-  if (point.starts_with("kafka.")) return FaultPath::kafka;
-  if (point.starts_with("pulsar.")) return FaultPath::pulsar;
-  return point.starts_with("txn.") ? FaultPath::transactions : FaultPath::other;
+// The code in which a point lies.
+enum class FaultComponent : std::uint8_t {
+  storage,  // What an append to the shared log passes, and a read of what it left.
+  metadata_store,
+  broker,
+  kafka_server,
+  pulsar_server,
+  registry,
+  groups,
+  transactions,
+  controller,
+  membership,  // A broker's calls to the controller.
+  activation,
+};
+
+// The protocol whose request numbers and errors a rule at the point uses.
+enum class FaultProtocol : std::uint8_t { none, kafka, pulsar, registry };
+
+// The client's request that arrives at the point or gets its response there.
+enum class FaultRequest : std::uint8_t { none, any, produce, fetch, acknowledge, authenticate };
+
+enum class FaultPhase : std::uint8_t {
+  received,  // The request has had no effect yet.
+  write,     // A send or the end of a transaction passes the point, possibly after its response.
+  handled,   // The request has had its effect, and its response is not sent yet.
+  other,
+};
+
+// A part of a cluster without which no process passes the point.
+enum class FaultNeed : std::uint8_t {
+  shared_log,
+  replicated_log,
+  single_controller,
+  quorum,
+  followers,
+  bookies,
+  pulsar,
+  registry,
+  sasl,
+  share_groups,
+};
+
+enum class FaultFilter : std::uint8_t {
+  broker,
+  topic,
+  partition,
+  client_id,
+  group,
+  transactional_id,
+  api,
+  connection
+};
+
+constexpr FaultPath path_of(FaultComponent component) noexcept {
+  if (component == FaultComponent::storage || component == FaultComponent::metadata_store)
+    return FaultPath::storage;
+  if (component == FaultComponent::kafka_server) return FaultPath::kafka;
+  if (component == FaultComponent::pulsar_server) return FaultPath::pulsar;
+  return component == FaultComponent::transactions ? FaultPath::transactions : FaultPath::other;
 }
 
-// The log kind without which no process passes a point.
-enum class NeededLog : std::uint8_t { any, shared, replicated };
-// The kind of controller without which no process passes a point.
-enum class NeededControllers : std::uint8_t { any, single, quorum };
-
 struct FaultPoint {
-  constexpr FaultPoint(std::string_view point_name, FaultActions own_actions, std::string_view where,
-                       NeededLog needed_log = NeededLog::any)
-      : name(point_name),
-        help(where),
-        hash(hash_text(point_name)),
-        also(own_actions),
-        path(path_of(point_name)),
-        log(point_name.starts_with("pulsar.") ? NeededLog::shared : needed_log) {}
-  constexpr FaultPoint(std::string_view point_name, FaultActions own_actions, std::string_view where,
-                       NeededControllers needed_controllers)
-      : FaultPoint(point_name, own_actions, where) {
-    controllers = needed_controllers;
-  }
-
   std::string_view name;
+  FaultComponent component;
+  FaultProtocol protocol;
+  FaultRequest request;
+  FaultPhase phase;
+  EnumSet<FaultNeed> needs;
+  EnumSet<FaultFilter> filters;  // What a site says at this point.
+  FaultActions also;             // what the point carries out besides kAtEveryPoint
   std::string_view help;
-  std::uint64_t hash;
-  FaultActions also;  // what the point carries out besides kAtEveryPoint
-  FaultPath path;
-  NeededLog log;
-  NeededControllers controllers = NeededControllers::any;
+  std::uint64_t hash = hash_text(name);
+  FaultPath path = path_of(component);
 
   constexpr bool exists_with(bool replicated_log) const noexcept {
-    return log != (replicated_log ? NeededLog::shared : NeededLog::replicated);
+    return !needs.has(replicated_log ? FaultNeed::shared_log : FaultNeed::replicated_log);
   }
   constexpr bool exists_with_controllers(bool quorum) const noexcept {
-    return controllers != (quorum ? NeededControllers::single : NeededControllers::quorum);
+    return !needs.has(quorum ? FaultNeed::single_controller : FaultNeed::quorum);
   }
+  constexpr bool involves_controller() const noexcept {
+    return component == FaultComponent::controller || component == FaultComponent::membership ||
+           component == FaultComponent::activation;
+  }
+
   // Whether the action has an effect here.
   constexpr bool carries_out(FaultAction action) const noexcept {
     return (kAtEveryPoint.has(action) || also.has(action)) && !lacks_target(action);
@@ -125,18 +178,16 @@ struct FaultPoint {
   // Whether a rule may name the action. Released points also take those that lack a target, with a warning,
   // because programs and recordings of earlier releases contain such rules.
   constexpr bool accepts(FaultAction action) const noexcept {
-    return carries_out(action) || (kAtEveryPoint.has(action) && !name.starts_with("registry."));
+    return carries_out(action) || (kAtEveryPoint.has(action) && component != FaultComponent::registry);
   }
 
  private:
   // Where a point has a broker but no partition, crash_leader crashes that broker.
   constexpr bool lacks_target(FaultAction action) const noexcept {
     if (action != FaultAction::crash_leader && action != FaultAction::move_leader) return false;
-    const bool is_call_of_broker = name == "controller.heartbeat" || name == "controller.registration";
-    if (name.starts_with("registry.") || (name.starts_with("controller.") && !is_call_of_broker)) return true;
-    return action == FaultAction::move_leader &&
-           (is_call_of_broker || name.starts_with("kafka.sasl.") || name.starts_with("txn.verif") ||
-            name.starts_with("broker.metadata."));
+    if (component == FaultComponent::registry || component == FaultComponent::controller) return true;
+    return action == FaultAction::move_leader && !filters.has(FaultFilter::partition) &&
+           component != FaultComponent::activation;
   }
 };
 

@@ -19,15 +19,36 @@ constexpr FaultActions kOnProcess(FaultAction::kill_client, FaultAction::kill_cl
                                   FaultAction::pause_client);
 constexpr FaultActions kOnSender =
     kOnProcess | FaultActions(FaultAction::expire_member, FaultAction::abort_transaction);
-// A point that only one log kind has names that kind.
-constexpr NeededLog kShared = NeededLog::shared;
-constexpr NeededLog kReplicated = NeededLog::replicated;
-// So does a point that only a single controller or only a quorum has.
-constexpr NeededControllers kSingle = NeededControllers::single;
-constexpr NeededControllers kQuorum = NeededControllers::quorum;
+
+using Needs = EnumSet<FaultNeed>;
+constexpr Needs kAlways;
+constexpr Needs kShared(FaultNeed::shared_log);
+constexpr Needs kReplicated(FaultNeed::replicated_log);
+constexpr Needs kSingle(FaultNeed::single_controller);
+constexpr Needs kQuorum(FaultNeed::quorum);
+constexpr Needs kFollowers(FaultNeed::followers);
+constexpr Needs kBookies(FaultNeed::bookies);
+constexpr Needs kPulsar(FaultNeed::pulsar);
+constexpr Needs kRegistry(FaultNeed::registry);
+constexpr Needs kSasl(FaultNeed::sasl);
+constexpr Needs kShareGroups(FaultNeed::share_groups);
+
+using Filters = EnumSet<FaultFilter>;
+constexpr Filters kNoFilter;
+constexpr Filters kByBroker(FaultFilter::broker);
+constexpr Filters kByTopic(FaultFilter::topic);
+constexpr Filters kByClient(FaultFilter::client_id);
+constexpr Filters kByGroup(FaultFilter::group);
+constexpr Filters kByTransaction(FaultFilter::transactional_id);
+constexpr Filters kByApi(FaultFilter::api);
+constexpr Filters kByConnection(FaultFilter::connection);
+constexpr Filters kByPlace = kByBroker | kByTopic | Filters(FaultFilter::partition);
+constexpr Filters kByRequest = kByClient | kByGroup | kByTransaction | kByApi | kByConnection;
 
 constexpr auto kRows = std::to_array<FaultPoint>({
-#define WT_FAULT_POINT(...) {__VA_ARGS__},
+#define WT_FAULT_POINT(name, component, protocol, request, phase, ...)                                       \
+  {name,       FaultComponent::component, FaultProtocol::protocol, FaultRequest::request, FaultPhase::phase, \
+   __VA_ARGS__},
 #include "sim/faults/points.inc"
 #undef WT_FAULT_POINT
 });
@@ -51,6 +72,36 @@ constinit const std::span<const FaultPoint> kFaultPoints = fault_point_detail::k
 const FaultPoint* find_fault_point(std::string_view name) noexcept {
   const auto found = std::ranges::find(kFaultPoints, name, &FaultPoint::name);
   return found == kFaultPoints.end() ? nullptr : &*found;
+}
+
+bool holds_at(std::string_view pattern, const std::function<bool(const FaultPoint&)>& property) {
+  if (const FaultPoint* const point = find_fault_point(pattern)) return property(*point);
+  const std::string_view words = pattern.substr(0, pattern.rfind('.') + 1);
+  bool names_any = false;
+  for (const FaultPoint& point : kFaultPoints) {
+    if (!point.name.starts_with(words)) continue;
+    if (!property(point)) return false;
+    names_any = true;
+  }
+  return names_any || holds_at(words.substr(0, words.size() - 1), property);
+}
+
+bool point_speaks(std::string_view pattern, FaultProtocol protocol) {
+  return holds_at(pattern, [protocol](const FaultPoint& point) { return point.protocol == protocol; });
+}
+
+bool point_serves(std::string_view pattern, FaultProtocol protocol, FaultRequest request) {
+  return holds_at(pattern, [=](const FaultPoint& point) {
+    return point.protocol == protocol && point.request == request;
+  });
+}
+
+bool point_needs(std::string_view pattern, FaultNeed need) {
+  return holds_at(pattern, [need](const FaultPoint& point) { return point.needs.has(need); });
+}
+
+bool point_lies_in(std::string_view pattern, FaultComponent component) {
+  return holds_at(pattern, [component](const FaultPoint& point) { return point.component == component; });
 }
 
 }  // namespace wt

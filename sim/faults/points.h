@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string_view>
 
@@ -16,6 +17,14 @@ extern const std::span<const FaultPoint> kFaultPoints;
 
 // The point of that name, or null.
 const FaultPoint* find_fault_point(std::string_view name) noexcept;
+
+// Whether all points that a rule names have the property. A pattern or a misspelt name stands for the points
+// that begin with its whole words, so "kafka.req*" stands for "kafka.*".
+bool holds_at(std::string_view pattern, const std::function<bool(const FaultPoint&)>& property);
+bool point_speaks(std::string_view pattern, FaultProtocol protocol);
+bool point_serves(std::string_view pattern, FaultProtocol protocol, FaultRequest request);
+bool point_needs(std::string_view pattern, FaultNeed need);
+bool point_lies_in(std::string_view pattern, FaultComponent component);
 
 namespace fault_point_detail {
 struct Name {

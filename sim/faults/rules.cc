@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
 #include "sim/faults/retired.h"
 #include "sim/kernel/leniency.h"
@@ -54,7 +55,7 @@ Status bad(std::string_view message) {
 bool accepts(const FaultPoint& point, FaultAction action, std::int32_t error_code) {
   const bool responds = action == FaultAction::answer || action == FaultAction::answer_after;
   return point.accepts(action) &&
-         (!responds || (error_code >= kFirstPulsarError) == (point.path == FaultPath::pulsar));
+         (!responds || (error_code >= kFirstPulsarError) == (point.protocol == FaultProtocol::pulsar));
 }
 
 // Whether the point accepts all that the rule wants done there.
@@ -80,77 +81,40 @@ std::string actions_text(const FaultPoint& point) {
   return text;
 }
 
-// What a site says at points whose names begin so; the first one counts.
-struct Knowledge {
-  std::string_view points;
-  std::string_view filters;
-};
-constexpr Knowledge kKnowledge[] = {
-    {"broker.derived.", "broker, topic, partition, client_id"},
-    {"broker.metadata.", "broker, topic"},
-    {"kafka.request.", "broker, topic, partition, client_id, group, transactional_id, api, connection"},
-    {"kafka.produce.", "broker, topic, partition, client_id, api, connection"},
-    {"kafka.sasl.", "broker, connection"},
-    {"kafka.fetch.", "broker, topic, partition, client_id, connection"},
-    {"pulsar.command.", "broker, topic, partition, client_id, group, transactional_id, api, connection"},
-    {"pulsar.publish.", "broker, topic, partition, client_id"},
-    {"pulsar.ack.", "broker, topic, partition, client_id, group"},
-    {"pulsar.txn.", "broker, topic, partition, group, transactional_id"},
-    {"registry.", "topic"},
-    {"group.", "broker, topic, partition, client_id, group, api, connection"},
-    {"txn.marker.", "broker, topic, partition"},
-    {"share.", "broker, topic, partition, group"},
-    {"txn.markers.", "broker, topic, partition, transactional_id"},
-    {"txn.verify.", "broker, topic, transactional_id"},
-    {"txn.verified", "broker, client_id, transactional_id, api, connection"},
-    {"txn.", "broker, topic, partition, client_id, transactional_id, api, connection"},
-    {"activation.prepared", ""},
-    {"activation.active", ""},
-    {"activation.", "broker"},
-    {"controller.heartbeat", "broker"},
-    {"controller.registration", "broker"},
-    {"controller.quorum.", "broker"},
-    {"controller.", ""},
-    {"", "broker, topic, partition"},  // the storage, for a partition's leader
-};
+// They are in the order of FaultFilter.
+constexpr std::string_view kFilterNames[] = {"broker",           "topic", "partition", "client_id", "group",
+                                             "transactional_id", "api",   "connection"};
 
-std::string_view known_at(const FaultPoint& point) {
-  const auto* found = std::find_if(std::begin(kKnowledge), std::end(kKnowledge), [&point](const auto& entry) {
-    return point.name.starts_with(entry.points);
-  });
-  return found->filters;
-}
-
-bool names_one(std::string_view names, std::string_view name) {
-  while (!names.empty()) {
-    const std::size_t comma = names.find(", ");
-    if (names.substr(0, comma) == name) return true;
-    names = comma == names.npos ? std::string_view() : names.substr(comma + 2);
+std::string filters_text(const FaultPoint& point) {
+  std::string text;
+  for (std::size_t i = 0; i < std::size(kFilterNames); ++i) {
+    if (point.filters.has(static_cast<FaultFilter>(i)))
+      text.append(text.empty() ? "" : ", ").append(kFilterNames[i]);
   }
-  return false;
+  return text;
 }
 
 // An action on a leader needs a site that names its target.
 bool acts_at(const FaultPoint& point, FaultAction action) {
-  if (action == FaultAction::move_leader && !names_one(known_at(point), "partition")) return false;
-  if (action == FaultAction::crash_leader && !names_one(known_at(point), "broker")) return false;
+  if (action == FaultAction::move_leader && !point.filters.has(FaultFilter::partition)) return false;
+  if (action == FaultAction::crash_leader && !point.filters.has(FaultFilter::broker)) return false;
   return point.carries_out(action);
 }
 
 // The first filter of the rule that nothing could match at the point; empty: none.
 std::string_view unknown_filter(const FaultPoint& point, const FaultRule& rule) {
-  const std::pair<std::string_view, bool> filters[] = {
-      {"broker", rule.broker.has_value()},
-      {"topic", !rule.topic.empty()},
-      {"partition", rule.partition.has_value()},
-      {"client_id", !rule.client_id.empty()},
-      {"group", !rule.group.empty()},
-      {"transactional_id", !rule.transactional_id.empty()},
-      {"api", rule.api_key.has_value()},
-      {"connection", rule.connection.has_value()},
+  const std::pair<FaultFilter, bool> filters[] = {
+      {FaultFilter::broker, rule.broker.has_value()},
+      {FaultFilter::topic, !rule.topic.empty()},
+      {FaultFilter::partition, rule.partition.has_value()},
+      {FaultFilter::client_id, !rule.client_id.empty()},
+      {FaultFilter::group, !rule.group.empty()},
+      {FaultFilter::transactional_id, !rule.transactional_id.empty()},
+      {FaultFilter::api, rule.api_key.has_value()},
+      {FaultFilter::connection, rule.connection.has_value()},
   };
-  for (const auto& [name, is_set] : filters) {
-    if (is_set && !names_one(known_at(point), name)) return name;
+  for (const auto& [filter, is_set] : filters) {
+    if (is_set && !point.filters.has(filter)) return kFilterNames[static_cast<std::size_t>(filter)];
   }
   return {};
 }
@@ -171,10 +135,10 @@ Status check_point(const FaultRule& rule) {
   if (able == nullptr)
     return bad("Fault point '" + rule.point +
                "' does not support this action. Supported actions: " + actions_text(*known) + ".");
-  const std::string_view filters = known_at(*able);
+  const std::string filters = filters_text(*able);
   return bad("Fault point '" + rule.point + "' does not support the filter '" +
              std::string(unknown_filter(*able, rule)) + "'. " +
-             (filters.empty() ? "It has no filters." : "Supported filters: " + std::string(filters) + "."));
+             (filters.empty() ? "It has no filters." : "Supported filters: " + filters + "."));
 }
 
 Status check(const FaultRule& rule) {
@@ -227,7 +191,7 @@ bool matches(const FaultRule& rule, const FaultSite& site) {
 // The dotted form is resolved when a rule is added, so it covers neither later topics nor patterns.
 void warn_of_dotted_filter(Kernel& kernel, const FaultRule& rule, const FaultSite& site) {
   if (rule.topic.find('.') >= rule.topic.find('*') || !point_matches(rule.point, site.point->name) ||
-      site.point->name.starts_with("registry."))
+      site.point->protocol == FaultProtocol::registry)
     return;
   const auto check = [&](std::string_view topic) {
     if (topic.empty() || topic_matches(rule.topic, topic)) return;
@@ -430,6 +394,7 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
     if (used_up(rule, armed.hits)) disarm(armed);
     has_throttled_ = has_throttled_ || decision.action == FaultAction::throttle;
     kernel_.record(0, "fault.hit"_label, id, site.point->hash, static_cast<std::uint64_t>(decision.action));
+    if (Observer* const observer = kernel_.observer()) observer->on_fault(site, decision);
     if (decision.action != FaultAction::observe) return decision;
     if (observed.rule == 0) observed = std::move(decision);
   }

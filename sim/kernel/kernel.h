@@ -24,6 +24,8 @@
 
 namespace wt {
 
+class Observer;
+
 struct KernelOptions {
   std::uint64_t seed = 1;
   TimeNs epoch_ns = kDefaultEpoch_ns;  // where the clock starts
@@ -142,6 +144,9 @@ class Kernel {
   RandomStream& random(Label name);
   std::uint64_t total_draws() const noexcept;
   Trace& trace() noexcept { return trace_; }
+  // See sim/faults/observer.h. It must outlive its place here.
+  Observer* observer() const noexcept { return observer_; }
+  void set_observer(Observer* observer) noexcept { observer_ = observer; }
   void record(ProcessId actor, Label label, std::uint64_t a = 0, std::uint64_t b = 0, std::uint64_t c = 0);
   void add_digest(std::function<std::uint64_t()> digest) { digests_.push_back(std::move(digest)); }
   // Runs at every checkpoint and violates an invariant when the simulation as a whole is not what it should
@@ -230,6 +235,7 @@ class Kernel {
 
   std::map<std::uint64_t, RandomStream> streams_;
   Trace trace_;
+  Observer* observer_ = nullptr;
   std::vector<std::function<std::uint64_t()>> digests_;
   std::vector<std::function<void()>> checks_;
   std::vector<Checkpoint> checkpoints_;

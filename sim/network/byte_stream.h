@@ -147,6 +147,11 @@ class Streams {
   // Bytes given in that the simulation has not read yet; none once it will not read them any more.
   std::size_t external_backlog(ConnectionId id) const;
   bool exists(ConnectionId id) const { return find(id) != nullptr; }
+  // Whether the connection exists and belongs to a real client.
+  bool is_external(ConnectionId id) const {
+    const Connection* const found = find(id);
+    return found != nullptr && (found->ends[0].outside || found->ends[1].outside);
+  }
 
   std::size_t open_connections() const noexcept { return connections_.size(); }
   // Connections with an end on this node, ascending.

@@ -1,4 +1,5 @@
 #include "sim/network/links.h"
+#include "sim/faults/observer.h"
 
 #include <algorithm>
 #include <utility>
@@ -53,6 +54,7 @@ Links::Deliver Links::take(std::uint64_t id) {
 }
 
 void Links::set_latency(NodeId from, NodeId to, const LinkLatency& latency) {
+  if (!latency.is_zero()) observe(kernel_, {Intervention::Kind::stall});
   // While no link is known, none has to be looked for.
   if (latency.is_zero() && default_latency_.is_zero() && find(from, to) == nullptr) return;
   Link& target = link(from, to);
@@ -83,6 +85,7 @@ void Links::unblock(NodeId from, NodeId to) {
 
 void Links::clog(NodeId from, NodeId to) {
   link(from, to).clogged = true;
+  observe(kernel_, {Intervention::Kind::stall});
   kernel_.record(0, "network.clog"_label, from, to);
 }
 

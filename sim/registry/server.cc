@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
 #include "sim/formats/text/base64.h"
 #include "sim/formats/text/utf8.h"
@@ -99,7 +100,15 @@ Task<std::optional<http::Response>> Server::answer(const http::Request& request)
     co_return reject(injected_failure(received.error_code), subject, media_type);
   if (!call.ok()) co_return reject(call.status(), subject, media_type);
 
+  const Kernel& kernel = process_.kernel();
+  const std::size_t observed =
+      kernel.observer() == nullptr ? 0 : kernel.observer()->on_registry_request(request, subject);
   const StatusOr<Outcome> outcome = co_await execute(*call);
+  if (Observer* const observer = kernel.observer())
+    observer->on_response(observed,
+                          outcome.ok() ? response_of(*outcome, media_type)
+                                       : error_response(static_cast<std::int32_t>(error_of(outcome.status())),
+                                                        message_of(outcome.status())));
   if (!outcome.ok()) co_return reject(outcome.status(), subject, media_type);
   trace(*outcome, subject);
   trace_served(process_, {"", kRegistryCall, registry_subject(subject)});

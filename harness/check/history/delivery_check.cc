@@ -12,7 +12,7 @@ bool reads_compacted(const History::Client& client) {
   return client.subscription && client.subscription->compacted;
 }
 
-using Log = std::map<std::int64_t, std::string_view>;  // values by offset
+using Log = std::map<std::int64_t, RecordId>;  // by offset
 
 // What the history says of one partition besides its writes.
 struct Events {
@@ -25,23 +25,21 @@ class DeliveryJudge {
  public:
   DeliveryJudge(const History& history, const Audit& audit, const WriteIndex& writes,
                 const Removals& removals, const History::Place& place, const Events& events, const Log& log,
-                std::map<std::string, std::string>& found)
+                Findings& findings)
       : history_(history),
         audit_(audit),
         writes_(writes),
         removals_(removals),
         place_(place),
         events_(events),
-        found_(found),
+        findings_(findings),
         where_(place.first + "-" + std::to_string(place.second)) {
-    for (const auto& [offset, value] : log) offsets_.emplace(value, offset);
+    for (const auto& [offset, record] : log) offsets_.emplace(record, offset);
     if (std::ranges::any_of(history.clients, reads_compacted)) find_survivors(log);
   }
 
   void run() {
     check_ids();
-    // Nobody knows what others have acknowledged, or where they have set a subscription.
-    if (audit_.strangers) return;
     std::map<std::string, History::Subscription> subscriptions;  // what all of their consumers agree on
     for (const History::Client& client : history_.clients) {
       if (!client.subscription || client.subscription->topic != place_.first) continue;
@@ -52,31 +50,45 @@ class DeliveryJudge {
       agreed.compacted = agreed.compacted || own.compacted;
     }
     for (const auto& [name, subscription] : subscriptions) {
-      // The model of positions judges a subscription that has moved.
+      // The model of positions judges what follows a seek.
       const auto moves_it = [this, &wanted = name](const History::Seek& seek) {
         return seek.place == place_ && history_.clients[seek.client].subscription->name == wanted;
       };
-      if (std::ranges::any_of(history_.seeks, moves_it)) continue;
+      const auto seek = std::ranges::find_if(history_.seeks, moves_it);
+      const History::Moment moved = seek == history_.seeks.end() ? kEndOfRun : seek->begun;
       std::vector<const Delivery*> got;
       for (const Delivery* const one : events_.deliveries) {
-        if (history_.clients[one->client].subscription->name == name) got.push_back(one);
+        if (history_.clients[one->client].subscription->name == name && one->seen < moved) got.push_back(one);
       }
       check_acknowledgements(got);
-      check_aborted_acknowledgements(subscription, got);
+      check_transactional_acknowledgements(got);
       check_compacted_reads(got);
       if (subscription.order != Order::none) check_order(subscription, got);
+      if (moved != kEndOfRun) continue;
+      check_aborted_acknowledgements(subscription, got);
       if (subscription.from_start) check_completeness(subscription, got);
       if (subscription.from_start) check_last_values(subscription, got);
     }
   }
 
  private:
-  bool may_be_removed(std::string_view value) const { return removals_.may_lose_a_copy(place_, value); }
+  bool may_be_removed(RecordId record, History::Moment at = kEndOfRun) const {
+    return removals_.may_lose_a_copy(place_, record, at);
+  }
+  bool is_opaque(RecordId record) const { return write_of(record) != nullptr && write_of(record)->is_opaque; }
+  // Another message may have an ordering key or a key in Base64, which Kafka's consumers see differently.
+  bool has_plain_key(const History::Write& write) const {
+    const History::Client& client = history_.clients[write.client];
+    return client.publishes && client.origin == History::Origin::simulated;
+  }
+  Scope scope_of(const Delivery& one) const {
+    return {place_, one.seen, history_.clients[one.client].subscription->name};
+  }
   std::string has_got(const Delivery& one) const {
     return "'" + history_.clients[one.client].name + "' has got '" + one.value + "' of " + where_;
   }
 
-  const History::Write* write_of(std::string_view value) const { return writes_.only_write(place_, value); }
+  const History::Write* write_of(RecordId record) const { return writes_.only_write(place_, record); }
   Fate fate_of(std::uint32_t transaction) const {
     return transaction == 0 ? Fate::done : history_.transactions[transaction - 1].fate;
   }
@@ -92,66 +104,66 @@ class DeliveryJudge {
       if (write == nullptr) return;  // Its key may be that of any earlier message.
       if (!write->key) continue;
       History::Moment& after = replaced.try_emplace(*write->key, kEndOfRun).first->second;
-      if (history_.clients[write->client].publishes && !write->value.empty())
-        survives_until_.emplace(write->value, after);
+      if (has_plain_key(*write) && !write->value.empty()) survives_until_.emplace(record_of(*write), after);
       after = has_all_records ? std::min(after, write->begun) : 0;
     }
   }
   // Whether a compacted read may have passed over every copy of the message at that moment.
-  bool may_miss(const History::Subscription& subscription, std::string_view value, History::Moment at) const {
+  bool may_miss(const History::Subscription& subscription, RecordId record, History::Moment at) const {
     if (!subscription.compacted) return false;
-    const auto until = survives_until_.find(value);
+    const auto until = survives_until_.find(record);
     if (until == survives_until_.end()) return true;
-    return until->second < (offsets_.count(value) == 1 ? at : kEndOfRun);
+    return until->second < (offsets_.count(record) == 1 ? at : kEndOfRun);
   }
   // Whether it may have passed over some copy.
-  bool may_miss_a_copy(const History::Subscription& subscription, std::string_view value,
-                       History::Moment at) const {
-    return may_miss(subscription, value, at) || (subscription.compacted && offsets_.count(value) != 1);
+  bool may_miss_a_copy(const History::Subscription& subscription, RecordId record, History::Moment at) const {
+    return may_miss(subscription, record, at) || (subscription.compacted && offsets_.count(record) != 1);
   }
 
   // An id means one message, and ids are in the order of Kafka's offsets.
   void check_ids() {
-    std::map<History::MessageId, std::string> values;
-    const auto take = [&](const History::MessageId& id, const std::string& value) {
-      const std::string& known = values.try_emplace(id, value).first->second;
-      if (known == value) return;
-      found_.emplace("inconsistent", "Message " + std::to_string(id.second) + " of entry " +
-                                         std::to_string(id.first) + " of " + where_ + " is both '" + known +
-                                         "' and '" + value + "'.");
+    std::map<History::MessageId, RecordId> records;
+    const auto take = [&](const History::MessageId& id, RecordId record) {
+      const RecordId& known = records.try_emplace(id, record).first->second;
+      if (known == record) return;
+      findings_.add(AnomalyKind::inconsistent, {place_},
+                    "Message " + std::to_string(id.second) + " of entry " + std::to_string(id.first) +
+                        " of " + where_ + " is both '" + known.text() + "' and '" + record.text() + "'.");
     };
-    std::set<History::MessageId> twins;  // Kafka's readers may have found the value of another write.
+    std::set<History::MessageId> twins;  // Kafka's readers may have found the record of another write.
     for (const History::Write* const write : writes_.writes_in(place_)) {
-      if (write->id.first >= 0) take(write->id, write->value);
-      if (writes_.fate_of(*write) != Fate::done && write_of(write->value) == nullptr) twins.insert(write->id);
+      if (write->id.first >= 0) take(write->id, record_of(*write));
+      if (writes_.fate_of(*write) != Fate::done && write_of(record_of(*write)) == nullptr)
+        twins.insert(write->id);
     }
-    for (const Delivery* const one : events_.deliveries) take(one->id, one->value);
-    if (audit_.deduplicated.contains(place_.first) && !audit_.strangers) check_duplicates(values);
+    for (const Delivery* const one : events_.deliveries) take(one->id, record_of(*one));
+    if (audit_.deduplicated.contains(place_.first)) check_duplicates(records);
     auto before = offsets_.end();
-    for (const auto& [id, value] : values) {
+    for (const auto& [id, record] : records) {
       // What is there once may be the rest of several copies.
-      if (offsets_.count(value) != 1 || may_be_removed(value) || twins.contains(id)) continue;
-      const auto here = offsets_.find(value);
+      if (offsets_.count(record) != 1 || may_be_removed(record) || twins.contains(id)) continue;
+      const auto here = offsets_.find(record);
       if (before != offsets_.end() && here->second <= before->second) {
-        found_.emplace("inconsistent", "In " + where_ + " '" + value + "' comes after '" +
-                                           std::string(before->first) +
-                                           "' for Pulsar's clients, and not for Kafka's.");
+        findings_.add(AnomalyKind::inconsistent, {place_},
+                      "In " + where_ + " '" + record.text() + "' comes after '" + before->first.text() +
+                          "' for Pulsar's clients, and not for Kafka's.");
       }
       before = here;
     }
   }
 
-  void check_duplicates(const std::map<History::MessageId, std::string>& values) {
-    std::map<std::string_view, int> unmet;  // how often each was sent, and has not been seen yet
-    for (const History::Write* const write : writes_.writes_in(place_)) ++unmet[write->value];
+  void check_duplicates(const std::map<History::MessageId, RecordId>& records) {
+    std::map<RecordId, int> unmet;  // how often each was sent, and has not been seen yet
+    for (const History::Write* const write : writes_.writes_in(place_)) ++unmet[record_of(*write)];
     for (const History::Write* const write : writes_.writes_in(place_)) {
-      if (!history_.clients[write->client].publishes) unmet.erase(write->value);
+      if (!history_.clients[write->client].publishes || write->may_be_copied) unmet.erase(record_of(*write));
     }
-    for (const auto& [id, value] : values) {
-      const auto left = unmet.find(value);
+    for (const auto& [id, record] : records) {
+      const auto left = unmet.find(record);
       if (left != unmet.end() && --left->second < 0)
-        found_.emplace("duplicate", "'" + value + "' is in " + where_ + " once more, in entry " +
-                                        std::to_string(id.first) + ".");
+        findings_.add(AnomalyKind::duplicate, {place_},
+                      "'" + record.text() + "' is in " + where_ + " once more, in entry " +
+                          std::to_string(id.first) + ".");
     }
   }
 
@@ -161,9 +173,25 @@ class DeliveryJudge {
     for (const Delivery* const one : got) {
       const auto first = confirmed.find(one->id);
       if (first != confirmed.end() && one->by_owner && first->second < one->asked)
-        found_.emplace("undone", has_got(*one) + " again, after its acknowledgement had been confirmed.");
+        findings_.add(AnomalyKind::undone, scope_of(*one),
+                      has_got(*one) + " again, after its acknowledgement had been confirmed.");
       if (one->confirmed != 0 && (first == confirmed.end() || one->confirmed < first->second))
         confirmed[one->id] = one->confirmed;
+    }
+  }
+
+  // A conflict keeps two consumers from committing the results of one message.
+  void check_transactional_acknowledgements(const std::vector<const Delivery*>& got) {
+    std::map<History::MessageId, std::uint32_t> committed;
+    for (const Delivery* const one : got) {
+      for (const std::uint32_t transaction : one->acknowledged_in) {
+        if (transaction == 0 || fate_of(transaction) != Fate::done || one->cumulative) continue;
+        if (committed.try_emplace(one->id, transaction).first->second == transaction) continue;
+        Scope scope = scope_of(*one);
+        scope.at = kEndOfRun;
+        findings_.add(AnomalyKind::reprocessed, scope,
+                      has_got(*one) + ", and two committed transactions have acknowledged it.");
+      }
     }
   }
 
@@ -185,10 +213,11 @@ class DeliveryJudge {
     for (const Delivery* const one : got) {
       if (one->acknowledged_in.empty() || one->id.first <= covered || acknowledged.contains(one->id.first))
         continue;
-      if (may_be_removed(one->value) || may_miss_a_copy(subscription, one->value, kEndOfRun)) continue;
-      found_.emplace("aborted-ack", has_got(*one) +
-                                        ". Only aborted transactions have acknowledged it, and '" + name +
-                                        "' has no backlog.");
+      if (may_be_removed(record_of(*one)) || may_miss_a_copy(subscription, record_of(*one), kEndOfRun))
+        continue;
+      findings_.add(AnomalyKind::aborted_ack, {place_, kEndOfRun, name},
+                    has_got(*one) + ". Only aborted transactions have acknowledged it, and '" + name +
+                        "' has no backlog.");
     }
   }
 
@@ -199,8 +228,8 @@ class DeliveryJudge {
       const History::Compaction& compaction = *finished;
       std::map<std::string_view, History::MessageId> last;  // by key
       for (const History::Write* const write : writes_.writes_in(place_)) {
-        if (!write->key || fate_of(write->transaction) != Fate::done) continue;
-        if (write_of(write->value) == nullptr || may_be_removed(write->value)) continue;
+        if (!write->key || !has_plain_key(*write) || fate_of(write->transaction) != Fate::done) continue;
+        if (write_of(record_of(*write)) == nullptr || may_be_removed(record_of(*write))) continue;
         if (write->id.first < 0 || write->id.first >= compaction.horizon) continue;
         History::MessageId& known = last[*write->key];
         known = std::max(known, write->id);
@@ -208,12 +237,13 @@ class DeliveryJudge {
       for (const Delivery* const one : got) {
         const bool is_of_copy = reads_compacted(history_.clients[one->client]) && one->by_owner &&
                                 compaction.ended < one->asked && one->id.first < compaction.horizon;
-        const History::Write* const write = is_of_copy ? write_of(one->value) : nullptr;
+        const History::Write* const write = is_of_copy ? write_of(record_of(*one)) : nullptr;
         // Pulsar sees the key of a Kafka record in Base64, so no key that a client sent as text replaces it.
-        if (write == nullptr || !history_.clients[write->client].publishes) continue;
+        if (write == nullptr || !has_plain_key(*write)) continue;
         if (write->key && last[*write->key] <= one->id) continue;
-        found_.emplace("uncompacted", has_got(*one) + " in a compacted read, although " +
-                                          (write->key ? "a later message has its key." : "it has no key."));
+        findings_.add(AnomalyKind::uncompacted, scope_of(*one),
+                      has_got(*one) + " in a compacted read, although " +
+                          (write->key ? "a later message has its key." : "it has no key."));
       }
     }
   }
@@ -224,7 +254,7 @@ class DeliveryJudge {
     std::map<std::string, const Delivery*> furthest;  // by key
     const bool by_key = subscription.order == Order::by_key;
     for (const Delivery* const one : got) {
-      if (!seen.insert(one->id).second || (by_key && !one->key)) continue;
+      if (!seen.insert(one->id).second || (by_key && !one->key) || is_opaque(record_of(*one))) continue;
       const Delivery*& before = furthest[by_key ? *one->key : std::string()];
       if (before == nullptr || before->id < one->id) {
         before = one;
@@ -232,19 +262,21 @@ class DeliveryJudge {
       }
       // What waits in the queue of one consumer may be gone for the next, and a former owner may still have
       // an older compacted copy, in which the message has survived.
-      if (!may_be_removed(one->value) && !may_miss_a_copy(subscription, one->value, before->seen)) {
-        found_.emplace("overtaken", has_got(*before) + " before any consumer of '" + subscription.name +
-                                        "' had got '" + one->value + "', which lies before it.");
+      if (!may_be_removed(record_of(*one), one->seen) &&
+          !may_miss_a_copy(subscription, record_of(*one), before->seen)) {
+        findings_.add(AnomalyKind::overtaken, scope_of(*one),
+                      has_got(*before) + " before any consumer of '" + subscription.name + "' had got '" +
+                          one->value + "', which lies before it.");
       }
     }
   }
 
   // What a subscription must have delivered.
-  std::vector<std::string_view> owed_by(const std::string& name) const {
-    std::vector<std::string_view> owed;
+  std::vector<RecordId> owed_by(const std::string& name) const {
+    std::vector<RecordId> owed;
     if (const auto end = audit_.acknowledged.find({name, place_}); end != audit_.acknowledged.end()) {
-      for (const auto& [value, offset] : offsets_) {
-        if (offset < end->second) owed.push_back(value);
+      for (const auto& [record, offset] : offsets_) {
+        if (offset < end->second) owed.push_back(record);
       }
     }
     const auto emptied = audit_.emptied.find({name, place_.first});
@@ -252,7 +284,7 @@ class DeliveryJudge {
     for (const History::Write* const write : writes_.writes_in(place_)) {
       const bool is_there = write->fate == Fate::done && write->transaction == 0;
       if (is_there && write->ended < emptied->second && !removals_.may_be_missing(*write))
-        owed.push_back(write->value);
+        owed.push_back(record_of(*write));
     }
     return owed;
   }
@@ -260,21 +292,21 @@ class DeliveryJudge {
   void check_completeness(const History::Subscription& subscription,
                           const std::vector<const Delivery*>& got) {
     const std::string& name = subscription.name;
-    std::set<std::string_view> seen;
+    std::set<RecordId> seen;
     std::map<History::MessageId, History::Moment> reached;  // when it first got further than ever before
     for (const Delivery* const one : got) {
-      seen.insert(one->value);
+      seen.insert(record_of(*one));
       if (reached.empty() || reached.rbegin()->first < one->id) reached.emplace(one->id, one->seen);
     }
-    for (const std::string_view value : owed_by(name)) {
-      if (seen.contains(value)) continue;
-      const History::Write* const write = write_of(value);
+    for (const RecordId record : owed_by(name)) {
+      if (seen.contains(record) || is_opaque(record)) continue;
+      const History::Write* const write = write_of(record);
       const auto passed =
           write == nullptr || write->id.first < 0 ? reached.end() : reached.upper_bound(write->id);
-      if (may_miss(subscription, value, passed == reached.end() ? kEndOfRun : passed->second)) continue;
-      found_.emplace("undelivered", "The subscription '" + name +
-                                        "' has no backlog, and none of its consumers has got '" +
-                                        std::string(value) + "' of " + where_ + ".");
+      if (may_miss(subscription, record, passed == reached.end() ? kEndOfRun : passed->second)) continue;
+      findings_.add(AnomalyKind::undelivered, {place_, kEndOfRun, name},
+                    "The subscription '" + name + "' has no backlog, and none of its consumers has got '" +
+                        record.text() + "' of " + where_ + ".");
     }
   }
 
@@ -283,11 +315,11 @@ class DeliveryJudge {
   std::map<std::string_view, const History::Write*> last_writes(std::int64_t end) const {
     const auto start = audit_.log_starts.find(place_);
     std::map<std::string_view, const History::Write*> last;
-    for (const auto& [offset, record] : removals_.records_in(place_)) {
-      const History::Write* const write = record.write;
-      if (write == nullptr) last.clear();  // It may have any key.
-      if (write == nullptr || !write->key) continue;
-      if (!record.audited_as_committed && writes_.fate_of(*write) != Fate::done) continue;
+    for (const auto& [offset, stored] : removals_.records_in(place_)) {
+      const History::Write* const write = stored.write;
+      if (write == nullptr || write->is_opaque) last.clear();  // It may have any key.
+      if (write == nullptr || write->is_opaque || !write->key) continue;
+      if (!stored.audited_as_committed && writes_.fate_of(*write) != Fate::done) continue;
       last[*write->key] = write;
       if (offset >= end || (start != audit_.log_starts.end() && offset < start->second))
         last.erase(*write->key);
@@ -300,7 +332,7 @@ class DeliveryJudge {
   }
   // Pulsar's compaction removes a tombstone at once, and does not apply it to the other protocol's messages.
   bool may_miss_deletion(const Delivery& one, const History::Write& deletion) const {
-    const History::Write* const write = write_of(one.value);
+    const History::Write* const write = writes_.write_of(one);
     if (write == nullptr ||
         history_.clients[write->client].publishes != history_.clients[deletion.client].publishes)
       return true;
@@ -320,13 +352,15 @@ class DeliveryJudge {
     }
     for (const auto& [key, write] : last_writes(end->second)) {
       const Delivery* const last = table[key];
-      if (last == nullptr ? write->value.empty() : last->value == write->value) continue;
+      if (last == nullptr ? write->value.empty()
+                          : (last->value == write->value || record_of(*last) == record_of(*write)))
+        continue;
       if (subscription.compacted && write->value.empty() && may_miss_deletion(*last, *write)) continue;
-      found_.emplace("stale", "The subscription '" + subscription.name + "' ends with " +
-                                  (last == nullptr ? "no value" : "'" + last->value + "'") +
-                                  " for the key '" + std::string(key) + "' of " + where_ +
-                                  ", and Kafka's consumers with " +
-                                  (write->tombstone ? "none." : "'" + write->value + "'."));
+      findings_.add(AnomalyKind::stale, {place_, kEndOfRun, subscription.name},
+                    "The subscription '" + subscription.name + "' ends with " +
+                        (last == nullptr ? "no value" : "'" + last->value + "'") + " for the key '" +
+                        std::string(key) + "' of " + where_ + ", and Kafka's consumers with " +
+                        (write->tombstone ? "none." : "'" + write->value + "'."));
     }
   }
 
@@ -336,18 +370,18 @@ class DeliveryJudge {
   const Removals& removals_;
   const History::Place& place_;
   const Events& events_;
-  std::map<std::string, std::string>& found_;  // the first sentence of each kind
+  Findings& findings_;
   const std::string where_;
-  std::multimap<std::string_view, std::int64_t> offsets_;  // by value
-  // By value. It is filled only if a consumer reads compacted.
-  std::map<std::string_view, History::Moment> survives_until_;
+  std::multimap<RecordId, std::int64_t> offsets_;
+  // It is filled only if a consumer reads compacted.
+  std::map<RecordId, History::Moment> survives_until_;
 };
 
 }  // namespace
 
-std::vector<Anomaly> check_deliveries(const History& history, const Audit& audit, const WriteIndex& writes,
-                                      const Removals& removals,
-                                      const std::map<History::Place, Log>& committed) {
+void check_deliveries(const History& history, const Audit& audit, const WriteIndex& writes,
+                      const Removals& removals, const std::map<History::Place, Log>& committed,
+                      Findings& findings) {
   std::map<History::Place, Events> places;
   for (const Delivery& one : history.deliveries) places[one.place].deliveries.push_back(&one);
   for (const History::Compaction& one : history.compactions) places[one.place].compactions.push_back(&one);
@@ -356,17 +390,14 @@ std::vector<Anomaly> check_deliveries(const History& history, const Audit& audit
     if (write.id.first >= 0 || !audit.emptied.empty()) places.try_emplace(write.place);
   }
   const Log empty;
-  std::map<std::string, std::string> found;
+  const std::size_t first = findings.anomalies().size();
   for (const auto& [place, events] : places) {
     const auto log = committed.find(place);
     DeliveryJudge(history, audit, writes, removals, place, events,
-                  log == committed.end() ? empty : log->second, found)
+                  log == committed.end() ? empty : log->second, findings)
         .run();
   }
-  std::vector<Anomaly> out;
-  out.reserve(found.size());
-  for (const auto& [kind, what] : found) out.push_back({kind, what});
-  return out;
+  findings.sort_from(first);
 }
 
 }  // namespace wt::clients

@@ -5,10 +5,10 @@
 
 namespace wt::clients {
 
-// `committed`: values by offset, as the audit's reader of committed records has found them. At most one
-// anomaly of each kind.
-std::vector<Anomaly> check_deliveries(
-    const History& history, const Audit& audit, const WriteIndex& writes, const Removals& removals,
-    const std::map<History::Place, std::map<std::int64_t, std::string_view>>& committed);
+// `committed` has the records by offset, as the audit's reader of committed records has found them.
+void check_deliveries(const History& history, const Audit& audit, const WriteIndex& writes,
+                      const Removals& removals,
+                      const std::map<History::Place, std::map<std::int64_t, RecordId>>& committed,
+                      Findings& findings);
 
 }  // namespace wt::clients

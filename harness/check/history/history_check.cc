@@ -18,7 +18,7 @@ namespace {
 
 using Place = History::Place;
 using Moment = History::Moment;
-using Log = std::map<std::int64_t, std::string_view>;  // values by offset
+using Log = std::map<std::int64_t, RecordId>;  // by offset
 using GroupPlace = std::pair<std::string_view, Place>;
 
 std::string text_of(const Place& place) {
@@ -49,17 +49,22 @@ class FirstMoments {
 // What a reader of the whole log has found.
 struct Audited {
   std::map<Place, Log> logs;
-  std::set<std::pair<Place, std::string_view>> values;
-  // This adds the records that were compacted away in the end, which earlier readers still had to get.
+  std::set<std::pair<Place, RecordId>> records;
+  // This adds the records that were compacted away or trimmed in the end, which earlier readers still had to
+  // get.
   std::map<Place, Log> due;
 };
 
-class Judge {
+class HistoryCheck {
  public:
-  Judge(const History& history, const Audit& audit)
-      : history_(history), audit_(audit), writes_(history, audit), removals_(history, audit, writes_) {}
+  HistoryCheck(const History& history, const Audit& audit, Findings& findings)
+      : history_(history),
+        audit_(audit),
+        writes_(history, audit),
+        removals_(history, audit, writes_),
+        findings_(findings) {}
 
-  std::vector<Anomaly> run() {
+  void run() {
     collect();
     check_places();
     check_writes();
@@ -71,16 +76,15 @@ class Judge {
     check_groups();
     check_commits();
     for (const Audit::Reset& reset : audit_.resets) check_reset(reset);
-    for (Anomaly& one : check_deliveries(history_, audit_, writes_, removals_, committed_.logs))
-      complain(one.kind.c_str(), std::move(one.what));
-    return std::move(found_);
+    check_deliveries(history_, audit_, writes_, removals_, committed_.logs, findings_);
   }
 
  private:
-  void complain(const char* kind, std::string what) {
-    const bool known = std::any_of(found_.begin(), found_.end(),
-                                   [kind](const Anomaly& anomaly) { return anomaly.kind == kind; });
-    if (!known) found_.push_back({kind, std::move(what)});
+  // In a compacted topic, the record of another writer may have replaced this one.
+  Scope scope_of_missing(const History::Write& write) const {
+    return {
+        .place = write.place,
+        .client = audit_.compacted.contains(write.place.first) ? std::nullopt : std::optional(write.client)};
   }
   std::string name(std::uint32_t client) const { return "'" + history_.clients[client].name + "'"; }
 
@@ -93,23 +97,24 @@ class Judge {
   }
   Audited audited_by(std::int64_t reader) const {
     Audited audited;
-    std::set<Place> compacted;
+    std::set<Place> thinned;
+    for (const auto& [place, starts] : audit_.trims) thinned.insert(place);
     for (const History::Read& read : history_.reads) {
-      if (audit_.compacted.contains(read.place.first)) compacted.insert(read.place);
+      if (audit_.compacted.contains(read.place.first)) thinned.insert(read.place);
       if (read.client != reader) continue;
-      audited.logs[read.place][read.offset] = read.value;
-      audited.values.emplace(read.place, read.value);
+      audited.logs[read.place][read.offset] = record_of(read);
+      audited.records.emplace(read.place, record_of(read));
     }
     for (const History::Write& write : history_.writes) {
-      if (audit_.compacted.contains(write.place.first)) compacted.insert(write.place);
+      if (audit_.compacted.contains(write.place.first)) thinned.insert(write.place);
     }
     audited.due = audited.logs;
-    for (const Place& place : compacted) {
+    for (const Place& place : thinned) {
       for (const auto& [offset, record] : removals_.records_in(place)) {
         // A record that is missing without an excuse is lost, which is no reader's fault.
         if (record.write != nullptr && is_committed(*record.write) &&
             removals_.may_be_gone(place, offset, kEndOfRun))
-          audited.due[place].emplace(offset, record.value);
+          audited.due[place].emplace(offset, record.id);
       }
     }
     return audited;
@@ -122,25 +127,28 @@ class Judge {
 
   // All who say what lies at an offset say the same, and a record lies at one offset.
   void check_places() {
-    std::map<Place, Log> logs;
-    const auto take = [&](const Place& place, std::int64_t offset, const std::string& value) {
-      const auto [at, is_new] = logs[place].emplace(offset, value);
-      if (!is_new && at->second != value) {
-        complain("inconsistent", "At offset " + std::to_string(offset) + " of " + text_of(place) +
-                                     " there are " + in_quotes(at->second) + " and " + in_quotes(value) +
-                                     ".");
-      }
+    std::map<Place, std::map<std::int64_t, std::pair<RecordId, Moment>>> logs;
+    const auto take = [&](const Place& place, std::int64_t offset, RecordId record, Moment at) {
+      const auto& [known, since] = logs[place].try_emplace(offset, record, at).first->second;
+      if (known == record) return;
+      findings_.add(AnomalyKind::inconsistent, {place, std::max(since, at)},
+                    "At offset " + std::to_string(offset) + " of " + text_of(place) + " there are " +
+                        in_quotes(known.value) + (known.value == record.value ? " and another " : " and ") +
+                        in_quotes(record.value) + ".");
     };
     for (const History::Write& write : history_.writes) {
-      if (write.fate == Fate::done && write.offset >= 0) take(write.place, write.offset, write.value);
+      if (write.fate == Fate::done && write.offset >= 0)
+        take(write.place, write.offset, record_of(write), write.ended);
     }
-    for (const History::Read& read : history_.reads) take(read.place, read.offset, read.value);
+    for (const History::Read& read : history_.reads)
+      take(read.place, read.offset, record_of(read), read.seen);
     for (const auto& [place, log] : logs) {
-      std::map<std::string_view, std::vector<std::int64_t>> seen;
-      for (const auto& [offset, value] : log) {
-        const WriteIndex::Sends* const sends = writes_.sends_of(place, value);
+      std::map<RecordId, std::vector<std::int64_t>> seen;
+      for (const auto& [offset, known] : log) {
+        const RecordId& record = known.first;
+        const WriteIndex::Sends* const sends = writes_.sends_of(place, record);
         if (sends == nullptr || !sends->all_kept_once) continue;
-        std::vector<std::int64_t>& offsets = seen[value];
+        std::vector<std::int64_t>& offsets = seen[record];
         offsets.push_back(offset);
         if (offsets.size() != sends->count + 1) continue;
         // Among equal values, nothing tells which one is the copy.
@@ -148,14 +156,15 @@ class Judge {
             sends->count == 1 ? absl::StrCat(" at offset ", offsets.front(), " and again at ", offset, ".")
                               : absl::StrCat(" ", offsets.size(), " times from offset ", offsets.front(),
                                              " to ", offset, ", but was sent only ", sends->count, " times.");
-        complain("duplicate",
-                 in_quotes(value) + " of " + name(sends->first->client) + " is in " + text_of(place) + where);
+        findings_.add(AnomalyKind::duplicate, {.place = place, .client = sends->first->client},
+                      in_quotes(record.value) + " of " + name(sends->first->client) + " is in " +
+                          text_of(place) + where);
       }
     }
   }
 
   static bool is_there(const Audited& audited, const History::Write& write) {
-    if (write.offset < 0) return audited.values.contains({write.place, write.value});
+    if (write.offset < 0) return audited.records.contains({write.place, record_of(write)});
     const auto log = audited.logs.find(write.place);
     return log != audited.logs.end() && log->second.contains(write.offset);
   }
@@ -167,40 +176,63 @@ class Judge {
       if (!has_reader_of_committed() && !has_reader_of_all()) break;
       if (writes_.fate_of(write) != Fate::done || is_there(audited, write) || removals_.may_be_missing(write))
         continue;
-      complain("lost", (write.tombstone ? "A tombstone" : in_quotes(write.value)) + " of " +
-                           name(write.client) + (write.only_read ? " was read" : " was acknowledged") +
-                           (write.transaction == 0 ? "" : " and committed") + " and is not in " +
-                           text_of(write.place) + ".");
+      findings_.add(AnomalyKind::lost, scope_of_missing(write),
+                    (write.tombstone ? "A tombstone" : in_quotes(write.value)) + " of " + name(write.client) +
+                        (write.only_read ? " was read" : " was acknowledged") +
+                        (write.transaction == 0 ? "" : " and committed") + " and is not in " +
+                        text_of(write.place) + ".");
     }
     for (const History::Read& read : history_.reads)
-      check_seen(read, writes_.write_at(read.place, read.offset, read.value), "offset", read.offset);
+      check_seen(read, writes_.write_at(read.place, read.offset, record_of(read)), "offset", read.offset);
     for (const History::Delivery& one : history_.deliveries)
-      check_seen(one, writes_.only_write(one.place, one.value), "entry", one.id.first);
+      check_seen(one, writes_.write_of(one), "entry", one.id.first);
   }
   template <class Seen>
   void check_seen(const Seen& read, const History::Write* write, const char* unit, std::int64_t position) {
-    if (write == nullptr && !audit_.strangers && writes_.sends_of(read.place, read.value) == nullptr) {
-      complain("unsent", name(read.client) + " has read '" + read.value + "' at " + unit + " " +
-                             std::to_string(position) + " of " + text_of(read.place) +
-                             ", which nobody has sent there.");
+    if (write == nullptr && writes_.sends_of(read.place, record_of(read)) == nullptr) {
+      findings_.add(AnomalyKind::unsent, {read.place, read.seen},
+                    name(read.client) + " has read '" + read.value + "' at " + unit + " " +
+                        std::to_string(position) + " of " + text_of(read.place) +
+                        ", which nobody has sent there.");
     }
-    if (write == nullptr) return;
+    if (write == nullptr) return note_ambiguity(read);
     const auto has_read = [&] {
       return name(read.client) + " has read '" + read.value + "' in " + text_of(read.place);
     };
-    if (write->fate == Fate::refused) complain("refused-read", has_read() + ", which was refused.");
+    if (write->fate == Fate::refused)
+      findings_.add(AnomalyKind::refused_read, {read.place, write->ended, "", write->client},
+                    has_read() + ", which was refused.");
     if (write->transaction == 0 || !history_.clients[read.client].read_committed) return;
     const History::Transaction& transaction = history_.transactions[write->transaction - 1];
     if (transaction.fate == Fate::refused) {
-      complain("aborted-read", has_read() + ", which belongs to an aborted transaction.");
+      findings_.add(AnomalyKind::aborted_read,
+                    {read.place, std::max(read.seen, refusal_of(*write)), "", write->client},
+                    has_read() + ", which belongs to an aborted transaction.");
     } else if (read.seen < transaction.ending) {
-      complain("early-read", has_read() + " before anybody committed it.");
+      findings_.add(AnomalyKind::early_read, {read.place, read.seen, "", write->client},
+                    has_read() + " before anybody committed it.");
+    }
+  }
+
+  // The history does not say when a commit was refused.
+  Moment refusal_of(const History::Write& write) const {
+    return history_.transactions[write.transaction - 1].ending == 0 ? 0 : kEndOfRun;
+  }
+  template <class Seen>
+  void note_ambiguity(const Seen& read) {
+    const bool wants_committed = history_.clients[read.client].read_committed;
+    if (!ambiguous_.emplace(read.place, record_of(read), wants_committed).second) return;
+    for (const History::Write* const write : writes_.writes_in(read.place)) {
+      if (record_of(*write) != record_of(read) || writes_.fate_of(*write) != Fate::refused) continue;
+      if (write->fate == Fate::refused) findings_.note_ambiguous(AnomalyKind::refused_read);
+      if (write->fate != Fate::refused && wants_committed)
+        findings_.note_ambiguous(AnomalyKind::aborted_read);
     }
   }
 
   // Without an offset a write is recognised by its value, which a write outside its transaction may have too.
   bool may_be_a_twin(const History::Write& write) const {
-    if (write.offset >= 0 || writes_.only_write(write.place, write.value) != nullptr) return false;
+    if (write.offset >= 0 || writes_.only_write(write.place, record_of(write)) != nullptr) return false;
     return std::ranges::any_of(writes_.writes_in(write.place), [&](const History::Write* other) {
       return other->value == write.value && other->transaction != write.transaction &&
              writes_.fate_of(*other) != Fate::refused;
@@ -223,9 +255,10 @@ class Judge {
     }
     for (const auto& [transaction, part] : parts) {
       if (part.there == nullptr || part.missing == nullptr) continue;
-      complain("torn", "Of one transaction of " + name(part.there->client) + " '" + part.there->value +
-                           "' is in " + text_of(part.there->place) + " and '" + part.missing->value +
-                           "' is not in " + text_of(part.missing->place) + ".");
+      findings_.add(AnomalyKind::torn, scope_of_missing(*part.missing),
+                    "Of one transaction of " + name(part.there->client) + " '" + part.there->value +
+                        "' is in " + text_of(part.there->place) + " and '" + part.missing->value +
+                        "' is not in " + text_of(part.missing->place) + ".");
     }
   }
 
@@ -240,9 +273,10 @@ class Judge {
       const History::Write* latest = nullptr;  // to begin, of those before
       for (const auto& [offset, write] : writes) {
         if (latest != nullptr && write->ended < latest->begun) {
-          complain("order", "In " + text_of(place) + " '" + latest->value + "' lies before '" + write->value +
-                                "', which was " + (write->only_read ? "read" : "acknowledged") +
-                                " before the other was sent.");
+          findings_.add(AnomalyKind::order, {place, latest->ended},
+                        "In " + text_of(place) + " '" + latest->value + "' lies before '" + write->value +
+                            "', which was " + (write->only_read ? "read" : "acknowledged") +
+                            " before the other was sent.");
         }
         if (latest == nullptr || write->begun > latest->begun) latest = write;
       }
@@ -258,8 +292,9 @@ class Judge {
       if (!is_told || !history_.clients[write.client].once) continue;
       const History::Write* const before = std::exchange(last[{write.client, write.place}], &write);
       if (before == nullptr || before->offset <= write.offset) continue;
-      complain("order", "In " + text_of(write.place) + " '" + write.value + "' lies before '" +
-                            before->value + "', which " + name(write.client) + " has sent first.");
+      findings_.add(AnomalyKind::order, {write.place, std::max(write.ended, before->ended)},
+                    "In " + text_of(write.place) + " '" + write.value + "' lies before '" + before->value +
+                        "', which " + name(write.client) + " has sent first.");
     }
   }
 
@@ -273,8 +308,9 @@ class Judge {
       if (is_first && read.fetch_offset < 0) continue;
       at->second = read.offset;
       if (read.offset <= before) {
-        complain("backwards", name(read.client) + " has read offset " + std::to_string(read.offset) + " of " +
-                                  text_of(read.place) + " after " + std::to_string(before) + ".");
+        findings_.add(AnomalyKind::backwards, {read.place, read.seen, "", read.client},
+                      name(read.client) + " has read offset " + std::to_string(read.offset) + " of " +
+                          text_of(read.place) + " after " + std::to_string(before) + ".");
         continue;
       }
       const bool of_committed = !has_reader_of_all() || history_.clients[read.client].read_committed;
@@ -286,12 +322,12 @@ class Judge {
         return !removals_.may_be_gone(read.place, record.first, read.seen);
       });
       if (next == end) continue;
-      complain("skipped",
-               name(read.client) +
-                   (is_first ? " has asked for offset " + std::to_string(before + 1) + " and has read "
-                             : " has read offsets " + std::to_string(before) + " and ") +
-                   std::to_string(read.offset) + " of " + text_of(read.place) + " and never " +
-                   in_quotes(next->second) + " at " + std::to_string(next->first) + ".");
+      findings_.add(AnomalyKind::skipped, {read.place, read.seen},
+                    name(read.client) +
+                        (is_first ? " has asked for offset " + std::to_string(before + 1) + " and has read "
+                                  : " has read offsets " + std::to_string(before) + " and ") +
+                        std::to_string(read.offset) + " of " + text_of(read.place) + " and never " +
+                        in_quotes(next->second.value) + " at " + std::to_string(next->first) + ".");
     }
   }
 
@@ -323,19 +359,20 @@ class Judge {
   }
 
   void check_groups() {
-    if (audit_.strangers || audit_.drained.empty()) return;
+    if (audit_.drained.empty()) return;
     std::map<GroupPlace, GroupReads> groups = reads_of_groups();
     for (const auto& [id, ends] : audit_.drained) {
       for (const auto& [place, end] : ends) {
         const GroupReads& group = groups[{id, place}];
-        for (const auto& [offset, value] : committed_.due[place]) {
+        for (const auto& [offset, record] : committed_.due[place]) {
           if (offset >= end) break;
           const Moment passed = group.reached.first_above(offset);
           if (group.seen.contains(offset) || group.leapt.first_above(offset) < passed ||
               removals_.may_be_gone(place, offset, passed))
             continue;
-          complain("unseen", "No member of the group '" + id + "' has got " + in_quotes(value) +
-                                 " at offset " + std::to_string(offset) + " of " + text_of(place) + ".");
+          findings_.add(AnomalyKind::unseen, {place, passed, id},
+                        "No member of the group '" + id + "' has got " + in_quotes(record.value) +
+                            " at offset " + std::to_string(offset) + " of " + text_of(place) + ".");
         }
       }
     }
@@ -344,7 +381,6 @@ class Judge {
   // Whoever reads on for a group begins where that has committed, so that no later commit lies before an
   // earlier one.
   void check_commits() {
-    if (audit_.strangers || audit_.offsets_expire) return;
     std::map<std::pair<std::string, Place>, std::vector<const History::Commit*>> commits;
     for (const History::Commit& commit : history_.commits)
       commits[{history_.clients[commit.client].group, commit.place}].push_back(&commit);
@@ -369,11 +405,12 @@ class Judge {
         const bool may_be_set_back = late <= commit->offset;
         if (commit->fate == Fate::unknown || commit->comes_late) late = std::min(late, commit->offset);
         if (commit->fate != Fate::done || furthest == nullptr || commit->offset >= furthest->offset) continue;
-        if (may_be_set_back) continue;
-        complain("rewound", name(commit->client) + " has set the group '" + where.first +
-                                "' back to offset " + std::to_string(commit->offset) + " of " +
-                                text_of(where.second) + " after " + name(furthest->client) +
-                                " had committed " + std::to_string(furthest->offset) + ".");
+        if (may_be_set_back || commit->begun > audit_.offsets_expire_from) continue;
+        findings_.add(AnomalyKind::rewound, {where.second, commit->ended, where.first},
+                      name(commit->client) + " has set the group '" + where.first + "' back to offset " +
+                          std::to_string(commit->offset) + " of " + text_of(where.second) + " after " +
+                          name(furthest->client) + " had committed " + std::to_string(furthest->offset) +
+                          ".");
       }
     }
   }
@@ -384,17 +421,18 @@ class Judge {
       return write != nullptr && write->fate == Fate::done && write->ended < reset.begun;
     };
     const auto report = [this](const auto& read) {
-      complain("uncleared", name(read.client) + " has read " + in_quotes(read.value) + " in " +
-                                text_of(read.place) + " after a reset that should have deleted it.");
+      findings_.add(AnomalyKind::uncleared, {read.place, read.seen},
+                    name(read.client) + " has read " + in_quotes(read.value) + " in " + text_of(read.place) +
+                        " after a reset that should have deleted it.");
     };
     for (const History::Read& read : history_.reads) {
       if (read.client != writes_.reader_of_all() || read.seen < reset.ended) continue;
-      const History::Write* const write = writes_.write_at(read.place, read.offset, read.value);
+      const History::Write* const write = writes_.write_at(read.place, read.offset, record_of(read));
       if (is_old(write) && (write->offset == read.offset || writes_.is_kept_once(*write))) report(read);
     }
     for (const History::Delivery& one : history_.deliveries) {
       if (one.asked < reset.ended) continue;
-      const History::Write* const write = writes_.only_write(one.place, one.value);
+      const History::Write* const write = writes_.write_of(one);
       if (is_old(write) && (write->id == one.id || writes_.is_kept_once(*write))) report(one);
     }
   }
@@ -403,7 +441,8 @@ class Judge {
   const Audit& audit_;
   const WriteIndex writes_;
   const Removals removals_;
-  std::vector<Anomaly> found_;
+  Findings& findings_;
+  std::set<std::tuple<Place, RecordId, bool>> ambiguous_;
   Audited all_;
   Audited committed_;
 };
@@ -411,14 +450,14 @@ class Judge {
 // What somebody has read was written, and what he has read as committed was committed, whatever answer was
 // lost.
 void settle_by_reads(History& history, const Audit& audit) {
-  std::map<std::pair<Place, std::string_view>, History::Write*> writes;  // null: sent more than once
+  std::map<std::pair<Place, RecordId>, History::Write*> writes;  // null: sent more than once
   for (History::Write& write : history.writes) {
-    const auto [at, is_new] = writes.try_emplace({write.place, write.value}, &write);
+    const auto [at, is_new] = writes.try_emplace({write.place, record_of(write)}, &write);
     if (!is_new) at->second = nullptr;
   }
   for (const History::Read& read : history.reads) {
-    History::Write* const write = writes[{read.place, read.value}];
-    if (write == nullptr) continue;
+    History::Write* const write = writes[{read.place, record_of(read)}];
+    if (write == nullptr || !is_tests_own(history.clients[write->client])) continue;
     if (write->transaction != 0) {
       Fate& whole = history.transactions[write->transaction - 1].fate;
       if (whole == Fate::unknown && history.clients[read.client].read_committed) whole = Fate::done;
@@ -449,43 +488,86 @@ void settle_by_absence(History& history, const Audit& audit) {
   }
   // The reads have settled every transaction of which a record is there, unless its value is ambiguous.
   for (const History::Read& read : history.reads) {
-    const History::Write* const write = writes.write_at(read.place, read.offset, read.value);
+    const History::Write* const write = writes.write_at(read.place, read.offset, record_of(read));
     if (write != nullptr && history.clients[read.client].read_committed)
       uncommitted.erase(write->transaction);
   }
   for (const std::uint32_t number : uncommitted) history.transactions[number - 1].fate = Fate::refused;
 }
 
-std::vector<Anomaly> check_without_the_excused(const History& history, const Audit& audit) {
+template <class Predicate>
+History without_events(History history, const Predicate& is_dropped) {
+  std::erase_if(history.writes, [&](const auto& one) { return is_dropped(one.place, one.begun); });
+  std::erase_if(history.reads, [&](const auto& one) { return is_dropped(one.place, one.seen); });
+  std::erase_if(history.deliveries, [&](const auto& one) { return is_dropped(one.place, one.seen); });
+  std::erase_if(history.commits, [&](const auto& one) { return is_dropped(one.place, one.ended); });
+  return history;
+}
+
+// What clients saw of a topic before its deletion must be right, although no final log shows it.
+void check_before_deletions(const History& history, Audit audit, Findings& findings) {
+  History before = without_events(history, [&audit](const Place& place, Moment at) {
+    return !audit.first_deletions.contains(place.first) || audit.is_deleted_at(place.first, at);
+  });
+  for (History::Write& write : before.writes) {
+    if (audit.is_deleted_at(write.place.first, write.ended)) forget_result(write);
+  }
+  audit.forget_final_logs();
+  HistoryCheck(before, audit, findings).run();
+}
+
+void check_without_the_excused(const History& history, const Audit& audit, Findings& findings) {
   if (!audit.losses.empty()) {
     History rest = history;
     Audit without_losses = audit;
     excuse_losses(rest, without_losses);
     without_losses.losses.clear();
-    return check_without_the_excused(rest, without_losses);
+    return check_without_the_excused(rest, without_losses, findings);
   }
   const auto is_open = [](const auto& one) { return one.fate == Fate::unknown; };
   const bool doubts =
       std::ranges::any_of(history.writes, is_open) || std::ranges::any_of(history.transactions, is_open);
-  if (audit.deleted.empty() && !doubts) return Judge(history, audit).run();
-  History left = history;
-  const auto is_gone = [&audit](const auto& one) { return audit.deleted.count(one.place.first) != 0; };
-  std::erase_if(left.writes, is_gone);
-  std::erase_if(left.reads, is_gone);
-  std::erase_if(left.deliveries, is_gone);
-  std::erase_if(left.commits, is_gone);
-  if (!audit.strangers) settle_by_reads(left, audit);
+  if (audit.deleted.empty() && !doubts) return HistoryCheck(history, audit, findings).run();
+  History left = without_events(
+      history, [&audit](const Place& place, Moment) { return audit.deleted.contains(place.first); });
+  settle_by_reads(left, audit);
   settle_by_absence(left, audit);
-  return Judge(left, audit).run();
+  HistoryCheck(left, audit, findings).run();
+  if (!audit.first_deletions.empty()) check_before_deletions(history, audit, findings);
 }
 
 }  // namespace
 
+std::int64_t Audit::log_start_at(const Place& place, Moment at) const {
+  const auto last = log_starts.find(place);
+  const auto starts = trims.find(place);
+  if (starts == trims.end() || at == kEndOfRun) return last == log_starts.end() ? 0 : last->second;
+  const auto later = starts->second.lower_bound(at);
+  return later == starts->second.begin() ? 0 : std::prev(later)->second;
+}
+
+void Audit::forget_final_logs() {
+  all = committed = "";
+  drained.clear();
+  acknowledged.clear();
+  log_kind = LogKind::unknown;
+  for (const auto& [place, starts] : trims) log_starts[place] = starts.rbegin()->second;
+}
+
+bool Audit::is_deleted_at(const std::string& topic, Moment at) const {
+  const auto first = first_deletions.find(topic);
+  return first == first_deletions.end() ? deleted.contains(topic) : first->second < at;
+}
+
+void check_history(const History& history, const Audit& audit, Findings& findings) {
+  check_without_the_excused(history, audit, findings);
+  check_kept_writes(history, audit, findings);
+}
+
 std::vector<Anomaly> check_history(const History& history, const Audit& audit) {
-  std::vector<Anomaly> found = check_without_the_excused(history, audit);
-  if (std::ranges::count(found, "lost", &Anomaly::kind) > 0) return found;
-  if (std::optional<Anomaly> lost = find_unkept_write(history, audit)) found.push_back(*std::move(lost));
-  return found;
+  Findings findings(history);
+  check_history(history, audit, findings);
+  return findings.anomalies();
 }
 
 }  // namespace wt::clients

@@ -1,31 +1,6 @@
 // What clients must never see, whatever happened to the cluster. Judges histories alone, so those of real
 // clients as well.
 //
-//   inconsistent   two records at one offset or message id; the two protocols see another order
-//   duplicate      a record of an idempotent producer, or a deduplicated message, is there twice
-//   lost           what was acknowledged, or read, is not there
-//   refused-read   somebody saw a record whose producer was told that it was refused
-//   aborted-read   a reader of committed records saw one of an aborted transaction …
-//   early-read     … or one whose commit nobody had asked for yet
-//   torn           of a committed transaction some records are there and some are not
-//   order          a record lies before one that was acknowledged before it was sent, or that
-//                  its idempotent producer has sent earlier
-//   backwards      a reader that reads on went back
-//   skipped        … or left out a record
-//   unseen         no member of a group ever got a record that its group has read past
-//   rewound        a group has read further than somebody else says later: a member that is none any more
-//   unsent         there is a record that nobody has sent
-//   undelivered    no consumer of a subscription without backlog ever got a message
-//   undone         a message came again after its acknowledgement was confirmed
-//   overtaken      a subscription got a message before an earlier one (Key_Shared: of its key; Shared: never)
-//   redelivered    a share group got a record again after it had been accepted or rejected
-//   abandoned      a share group has passed a record that nobody accepted or rejected, below the delivery
-//   limit
-//   aborted-ack    a message left the backlog although only aborted transactions had acknowledged it
-//   uncompacted    a compacted read got a message that a finished compaction should have removed
-//   stale          a subscription ends with another value of a key than Kafka's consumers
-//   uncleared      a record that was acknowledged before a reset is still there after it
-//
 // A record that is skipped or missing is excused only as history_removals.h describes.
 #pragma once
 
@@ -33,16 +8,13 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
+#include "harness/check/history/findings.h"
 #include "sim/clients/history.h"
 
 namespace wt::clients {
-
-struct Anomaly {
-  std::string kind;
-  std::string what;  // a sentence
-};
 
 // Offsets that a replicated log has lost in a way that Kafka permits. Those before `committed_end` had been
 // below the high watermark, so only an unclean election or a lost disk can have taken them.
@@ -60,9 +32,10 @@ struct Audit {
   std::string all;
   std::string committed;
   std::set<std::string> compacted;  // topics that keep the last record of a key only, or did for a while
-  std::set<std::string> deleted;    // topics that were: what was seen of them says nothing
-  // For some of the deleted topics, the moment from which every broker knew the present one of that name.
-  std::map<std::string, History::Moment> present_since;
+  std::set<std::string> deleted;    // topics that were: their final logs say little
+  std::map<std::string, History::Moment> first_deletions;  // It has those whose deletion was observed.
+  // The log start that a leader had from each of these moments on. A history file has none.
+  std::map<History::Place, std::map<History::Moment, std::int64_t>> trims;
   std::map<History::Place, std::int64_t> log_starts;  // what lies before is let go; without: 0
   std::map<std::string, std::map<History::Place, std::int64_t>> drained;  // groups that have read all before
   std::set<std::string> deduplicated;  // topics that keep once what a Pulsar producer sends again
@@ -79,11 +52,13 @@ struct Audit {
     std::map<History::Place, std::map<std::int64_t, History::Moment>> earlier_starts = {};
   };
   std::map<std::string, ShareGroup> share_groups;  // as they are at the end
-  bool errors_hide_results = false;                // A rule may have put an error in the place of a response.
-  bool commands_lost = false;  // a rule may have dropped what Pulsar's clients say once only, such as permits
-  bool offsets_expire = false;  // the run took longer than groups without members keep what was committed
-  bool strangers = false;       // others have written too, and members of groups may be others
-
+  std::set<History::Moment>
+      hidden_share_fetches;    // A fault put an error in the place of a ShareFetch's result.
+  bool commands_lost = false;  // A fault has dropped what Pulsar's clients say once only, such as permits.
+  History::Moment offsets_expire_from =
+      kEndOfRun;  // Groups without members may forget their offsets from then on.
+  // The first request to delete a group's offset. An empty topic stands for the whole group.
+  std::map<std::pair<std::string, History::Place>, History::Moment> offset_deletions;
   // A group had moved past all records before this offset at this moment.
   struct Progress {
     std::string group;
@@ -114,12 +89,27 @@ struct Audit {
   };
   std::vector<Reset> resets;  // It lists those that have succeeded.
 
-  std::set<std::string> append_times;    // These topics have had LogAppendTime.
-  std::set<std::string> may_be_trimmed;  // A step or a config lets some replica of these topics drop records.
-  std::map<std::string, std::string> entry_formats;  // It has the topics whose format has never changed.
-  bool may_be_cleared = false;                       // A `reset` may have moved groups to the start of a log.
-  // Pulsar's compatibility strategy. It is absent if any other setting may concern schemas.
-  std::optional<std::string> schema_strategy;
+  std::map<std::string, History::Moment> append_times;  // These topics have had LogAppendTime since then.
+  std::set<std::string>
+      may_be_trimmed;  // A request or a config lets some replica of these topics drop records.
+  struct EntryFormat {
+    std::string name;
+    History::Moment changed = kEndOfRun;
+  };
+  std::map<std::string, EntryFormat> entry_formats;  // The first one of each topic.
+  History::Moment first_reset = kEndOfRun;           // A `reset` moves groups to the start of a log.
+  std::string schema_strategy;                       // Pulsar's compatibility strategy at the start.
+  // From then on, a topic's schemas had other rules or a writer that the history lacks.
+  std::map<std::string, History::Moment> schemas_unknown_from;
+  // A topic's schemas were deleted or replaced, other than by one of `schema_deletions`.
+  std::map<std::string, History::Moment> schemas_replaced_from;
+  std::map<std::string, History::Moment> registry_loads;  // By subject, which is empty for a loaded setting.
+  // No leader had tried to append beyond this offset before the next of these moments.
+  std::map<History::Place, std::vector<std::pair<History::Moment, std::int64_t>>> appended_ends;
+  // The values that the metadata log has committed, by subject and detail. An empty value is an absent one.
+  enum class Fact : std::uint8_t { partitions, replicas, config, feature, broker };
+  using FactKey = std::tuple<Fact, std::string, std::string>;
+  std::map<FactKey, std::map<History::Moment, std::string>> metadata;
   struct RegistryCall {
     std::string method;
     std::string path;
@@ -128,12 +118,20 @@ struct Audit {
     std::string response;
     History::Moment begun = 0;
     History::Moment ended = 0;
+    std::string subject{};  // The registry's subject or Pulsar's topic.
   };
   std::vector<RegistryCall> registry_calls;
-  std::vector<RegistryCall> pulsar_admin_calls;
+  std::vector<RegistryCall> schema_deletions;
+
+  // Returns the offset below which a reader may have found nothing before that moment.
+  std::int64_t log_start_at(const History::Place& place, History::Moment at) const;
+  // Leaves what is known without the readers and the drained clients of the end.
+  void forget_final_logs();
+  bool is_deleted_at(const std::string& topic, History::Moment at) const;
 };
 
-// At most one anomaly of each kind, in a fixed order.
+void check_history(const History& history, const Audit& audit, Findings& findings);
+// The same without excuses. It returns at most one anomaly of each kind, in a fixed order.
 std::vector<Anomaly> check_history(const History& history, const Audit& audit);
 
 }  // namespace wt::clients

@@ -23,32 +23,32 @@ class KeptCheck {
     for (const History::Read& read : history.reads) {
       if (read.client == writes_.reader_of_committed()) logs_[read.place].committed.insert(read.offset);
       if (read.client != writes_.reader_of_all()) continue;
-      logs_[read.place].all[read.offset] = read.value;
-      logs_[read.place].values.insert(read.value);
+      logs_[read.place].all[read.offset] = record_of(read);
+      logs_[read.place].records.insert(record_of(read));
     }
     for (const History::Write& write : history.writes) {
       if (may_have_lost_its_marker(write)) undecided_.insert(write.transaction);
     }
   }
 
-  std::optional<Anomaly> run() {
-    if (writes_.reader_of_all() < 0) return std::nullopt;
+  void run(Findings& findings) {
+    if (writes_.reader_of_all() < 0) return;
     for (const History::Write& write : history_.writes) {
       if (!must_be_kept(write)) continue;
       const Log& log = logs_[write.place];
       if (counted_as_a_retry(log, write)) continue;
-      if (!has(log, write)) return lost(write, "was acknowledged, and nothing explains why it is not in");
-      if (is_passed_over(log, write))
-        return lost(write, "was committed, and nothing explains why readers of committed records skip it in");
+      if (!has(log, write)) lost(findings, write, "was acknowledged, and nothing explains why it is not in");
+      if (has(log, write) && is_passed_over(log, write))
+        lost(findings, write,
+             "was committed, and nothing explains why readers of committed records skip it in");
     }
-    return std::nullopt;
   }
 
  private:
   // What the judge's readers have found in one partition.
   struct Log {
-    std::map<std::int64_t, std::string_view> all;
-    std::set<std::string_view> values;
+    std::map<std::int64_t, RecordId> all;
+    std::set<RecordId> records;
     std::set<std::int64_t> committed;
   };
 
@@ -65,7 +65,7 @@ class KeptCheck {
 
   bool must_be_kept(const History::Write& write) const {
     if (write.fate != Fate::done || writes_.fate_of(write) == Fate::refused) return false;
-    if (audit_.compacted.contains(write.place.first) || !is_in_present_topic(write, audit_)) return false;
+    if (audit_.compacted.contains(write.place.first) || write.is_in_deleted_topic) return false;
     const auto start = audit_.log_starts.find(write.place);
     // A Pulsar producer is told no offset.
     if (write.offset < 0) return start == audit_.log_starts.end() && writes_.fate_of(write) == Fate::done;
@@ -74,9 +74,9 @@ class KeptCheck {
   }
 
   static bool has(const Log& log, const History::Write& write) {
-    if (write.offset < 0) return log.values.contains(write.value);
+    if (write.offset < 0) return log.records.contains(record_of(write));
     const auto found = log.all.find(write.offset);
-    return found != log.all.end() && found->second == write.value;
+    return found != log.all.end() && found->second == record_of(write);
   }
 
   // A coordinator that has lost records may issue an epoch twice. The partition then takes a new batch for a
@@ -85,10 +85,10 @@ class KeptCheck {
     const auto own = history_.epochs.find(write.transaction);
     const auto stored = log.all.find(write.offset);
     if (!effects_.forgotten_producers.contains(write.client) || own == history_.epochs.end() ||
-        stored == log.all.end() || stored->second == write.value)
+        stored == log.all.end() || stored->second == record_of(write))
       return false;
     return std::ranges::any_of(history_.writes, [&](const History::Write& other) {
-      if (other.place != write.place || other.value != stored->second) return false;
+      if (other.place != write.place || record_of(other) != stored->second) return false;
       const auto theirs = history_.epochs.find(other.transaction);
       return theirs != history_.epochs.end() && theirs != own &&
              theirs->second.producer_id == own->second.producer_id &&
@@ -104,9 +104,10 @@ class KeptCheck {
     return next != log.committed.end() && *next != write.offset;
   }
 
-  Anomaly lost(const History::Write& write, const char* predicate) const {
-    return {"lost", absl::StrCat("'", write.value, "' of '", history_.clients[write.client].name, "' ",
-                                 predicate, " ", write.place.first, "-", write.place.second, ".")};
+  void lost(Findings& findings, const History::Write& write, const char* predicate) const {
+    findings.add(AnomalyKind::lost, {.place = write.place, .client = write.client},
+                 absl::StrCat("'", write.value, "' of '", history_.clients[write.client].name, "' ",
+                              predicate, " ", write.place.first, "-", write.place.second, "."));
   }
 
   const History& history_;
@@ -120,15 +121,8 @@ class KeptCheck {
 
 }  // namespace
 
-std::optional<Anomaly> find_unkept_write(const History& history, const Audit& audit) {
-  if (audit.log_kind == Audit::LogKind::unknown) return std::nullopt;
-  return KeptCheck(history, audit).run();
-}
-
-bool is_in_present_topic(const History::Write& write, const Audit& audit) {
-  if (!audit.deleted.contains(write.place.first)) return true;
-  const auto since = audit.present_since.find(write.place.first);
-  return since != audit.present_since.end() && write.begun > since->second;
+void check_kept_writes(const History& history, const Audit& audit, Findings& findings) {
+  if (audit.log_kind != Audit::LogKind::unknown) KeptCheck(history, audit).run(findings);
 }
 
 }  // namespace wt::clients

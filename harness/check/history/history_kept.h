@@ -1,5 +1,5 @@
 // Requires acknowledged records where the other checks of the history give up: beside a permitted loss, in a
-// transaction that may hang, and in a topic that was deleted or that others have written.
+// transaction that may hang, and in a topic that was deleted and created again.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,6 @@
 namespace wt::clients {
 
 // Takes the history as it was before excuse_losses(). It needs the readers of a scenario's judge.
-std::optional<Anomaly> find_unkept_write(const History& history, const Audit& audit);
-
-// Whether the topic of a write has stayed the same one since the write began.
-bool is_in_present_topic(const History::Write& write, const Audit& audit);
+void check_kept_writes(const History& history, const Audit& audit, Findings& findings);
 
 }  // namespace wt::clients

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/check/history/history_writes.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/share/state.h"
@@ -37,9 +38,7 @@ void note_stalled_readers(const History& history, LossEffects& effects) {
   for (const Place& place : effects.truncated) topics.insert(place.first);
   for (const Place& place : effects.undecided) topics.insert(place.first);
   for (const History::Client& client : history.clients) {
-    const auto is_touched = [&](const std::string& topic) {
-      return effects.all_undecided || topics.contains(topic);
-    };
+    const auto is_touched = [&](const std::string& topic) { return topics.contains(topic); };
     if (std::ranges::any_of(client.topics, is_touched)) effects.stalled_clients.insert(client.name);
   }
   for (const History::Read& read : history.reads) {
@@ -50,20 +49,21 @@ void note_stalled_readers(const History& history, LossEffects& effects) {
 // The reader of committed records may have stopped at a hanging transaction, so it takes over what the reader
 // of all records has seen outside of transactions.
 void forget_transactions(History& history, const Audit& audit, const LossEffects& effects) {
-  std::set<std::pair<Place, std::string>> values;
+  std::set<std::pair<Place, RecordId>> records;
   for (History::Write& write : history.writes) {
-    if (write.transaction != 0 && effects.may_hang(write.place)) values.emplace(write.place, write.value);
+    if (write.transaction != 0 && effects.may_hang(write.place))
+      records.emplace(write.place, record_of(write));
   }
-  // Reads are known by their values, so a write outside transactions goes with its twin inside one.
+  // Where records are known by their values, a write outside transactions goes with its twin inside one.
   for (History::Write& write : history.writes) {
-    if (!values.contains({write.place, write.value})) continue;
+    if (!records.contains({write.place, record_of(write)})) continue;
     write.transaction = 0;
     write.fate = Fate::unknown;
     write.offset = -1;
   }
   std::erase_if(history.reads, [&](const History::Read& read) {
     return effects.may_hang(read.place) && (history.clients[read.client].name == audit.committed ||
-                                            values.contains({read.place, read.value}));
+                                            records.contains({read.place, record_of(read)}));
   });
   // A name may have been used before, and the checker takes its last client.
   std::size_t reader = history.clients.size();
@@ -108,23 +108,27 @@ LossEffects effects_of_losses(const History& history, const Audit& audit) {
   LossEffects effects;
   bool any = false;
   bool lost_share_state = false;
+  bool lost_any_transaction = false;
   for (const auto& [place, ranges] : audit.losses) {
     if (!loses_committed(ranges)) continue;
     any = true;
     if (place.first == kafka::kShareStateTopic) lost_share_state = true;
     if (!controller::is_internal_topic(place.first)) effects.truncated.insert(place);
-    if (audit.strangers && place.first == kafka::kTransactionsTopic) effects.all_undecided = true;
+    if (place.first == kafka::kTransactionsTopic) lost_any_transaction = true;
   }
   if (!any) return effects;
-  if (audit.strangers) effects.undecided = effects.truncated;
   for (std::uint32_t i = 0; i < history.clients.size(); ++i) {
     const History::Client& client = history.clients[i];
     const bool lost_group = has_lost_state(audit, kafka::kOffsetsTopic, client.group);
-    const bool lost_transactions = has_lost_state(audit, kafka::kTransactionsTopic, client.transactional_id);
+    // An append does not name its transactional id.
+    const bool lost_transactions =
+        client.origin != History::Origin::simulated
+            ? lost_any_transaction
+            : has_lost_state(audit, kafka::kTransactionsTopic, client.transactional_id);
     if (lost_group) effects.groups.insert(client.group);
     if (lost_transactions) effects.forgotten_producers.insert(i);
     if (lost_group || lost_transactions) effects.stalled_clients.insert(client.name);
-    if (client.share && !client.share->group.empty() &&
+    if (client.share &&
         (lost_share_state || has_lost_state(audit, kafka::kOffsetsTopic, client.share->group)))
       effects.share_groups.insert(client.share->group);
   }
@@ -156,42 +160,48 @@ std::string name_list(const std::set<std::string>& names) {
   return out;
 }
 
-std::vector<std::string> describe_effects(const LossEffects& effects) {
-  std::vector<std::string> out;
+std::vector<Omission> describe_effects(const LossEffects& effects) {
+  std::vector<Omission> out;
   if (!effects.truncated.empty()) {
-    out.push_back("The order of reads and the offsets of groups are not judged in " +
-                  partition_list(effects.truncated) + ", which lost committed records.");
+    out.emplace_back(Gap::lost_records, "The order of reads and the offsets of groups are not judged in " +
+                                            partition_list(effects.truncated) +
+                                            ", which lost committed records.");
   }
-  if (effects.all_undecided || !effects.undecided.empty()) {
-    out.push_back("Transactional records and the progress of groups are not judged in " +
-                  (effects.all_undecided ? std::string("any partition") : partition_list(effects.undecided)) +
-                  ", because a marker or a coordinator's decision may have been lost.");
+  if (!effects.undecided.empty()) {
+    out.emplace_back(Gap::undecided_transactions,
+                     "Transactional records and the progress of groups are not judged in " +
+                         partition_list(effects.undecided) +
+                         ", because a marker or a coordinator's decision may have been lost.");
   }
   if (!effects.groups.empty()) {
-    out.push_back("The offsets and the progress of groups are not judged for " + name_list(effects.groups) +
-                  ", because their coordinator's log lost committed records.");
+    out.emplace_back(Gap::lost_group_state, "The offsets and the progress of groups are not judged for " +
+                                                name_list(effects.groups) +
+                                                ", because their coordinator's log lost committed records.");
   }
   if (!effects.share_groups.empty()) {
-    out.push_back("The deliveries of share groups are not judged for " + name_list(effects.share_groups) +
-                  ", because a coordinator's log lost committed records.");
+    out.emplace_back(Gap::lost_share_state, "The deliveries of share groups are not judged for " +
+                                                name_list(effects.share_groups) +
+                                                ", because a coordinator's log lost committed records.");
   }
   return out;
 }
 
 void excuse_losses(History& history, Audit& audit) {
   const LossEffects effects = effects_of_losses(history, audit);
-  std::map<std::pair<Place, std::int64_t>, std::string> kept;
+  std::map<std::pair<Place, std::int64_t>, std::pair<std::uint32_t, std::string>> kept;
   for (const History::Read& read : history.reads) {
     if (!audit.all.empty() && history.clients[read.client].name == audit.all)
-      kept[{read.place, read.offset}] = read.value;
+      kept[{read.place, read.offset}] = {read.send, read.value};
   }
   // The record that has taken a lost offset may have the same value, as tombstones do.
-  std::map<std::pair<Place, std::string_view>, int> sends;
-  for (const History::Write& write : history.writes) ++sends[{write.place, write.value}];
+  std::map<std::pair<Place, RecordId>, int> sends;
+  for (const History::Write& write : history.writes) ++sends[{write.place, record_of(write)}];
   const auto is_lost = [&](const auto& record, bool was_committed) {
     const auto there = kept.find({record.place, record.offset});
-    bool is_gone = there == kept.end() || there->second != record.value;
-    if constexpr (requires { record.fate; }) is_gone = is_gone || sends[{record.place, record.value}] > 1;
+    bool is_gone =
+        there == kept.end() || RecordId{there->second.first, there->second.second} != record_of(record);
+    if constexpr (requires { record.fate; })
+      is_gone = is_gone || sends[{record.place, record_of(record)}] > 1;
     return is_gone && may_be_lost(audit, record.place, record.offset, was_committed);
   };
   for (History::Write& write : history.writes) {
@@ -206,11 +216,10 @@ void excuse_losses(History& history, Audit& audit) {
   for (const History::Write& write : history.writes) {
     if (effects.may_hang(write.place)) audit.incomplete.insert(write.place);
   }
-  // A read that stands alone is compared with no other read of its client. Where a transaction of an unknown
-  // producer may hang, nobody can tell which records a reader of committed records had to get.
+  // A read that stands alone is compared with no other read of its client.
   std::uint64_t session = std::numeric_limits<std::uint64_t>::max();
   for (History::Read& read : history.reads) {
-    if (effects.truncated.contains(read.place) || (audit.strangers && effects.may_hang(read.place))) {
+    if (effects.truncated.contains(read.place)) {
       read.session = session--;
       read.fetch_offset = -1;
     }

@@ -16,13 +16,12 @@ struct LossEffects {
   std::set<History::Place> truncated;
   // In these partitions a transaction may hang, or end otherwise than its producer was told.
   std::set<History::Place> undecided;
-  bool all_undecided = false;  // Producers that the history does not know may have lost their transactions.
   std::set<std::uint32_t> forgotten_producers;  // The coordinator's log of these clients has lost records.
   std::set<std::string> groups;                 // Their coordinator's log has lost committed records.
   std::set<std::string> share_groups;           // A log with their members or their delivery state has.
   std::set<std::string> stalled_clients;        // These may wait forever.
 
-  bool may_hang(const History::Place& place) const { return all_undecided || undecided.contains(place); }
+  bool may_hang(const History::Place& place) const { return undecided.contains(place); }
   bool is_intact(const History::Place& place) const { return !may_hang(place) && !truncated.contains(place); }
 };
 
@@ -30,7 +29,7 @@ struct LossEffects {
 bool may_be_lost(const Audit& audit, const History::Place& place, std::int64_t offset, bool was_committed);
 LossEffects effects_of_losses(const History& history, const Audit& audit);
 // Returns one sentence for each kind of check that is left out.
-std::vector<std::string> describe_effects(const LossEffects& effects);
+std::vector<Omission> describe_effects(const LossEffects& effects);
 // Returns the first few names in quotes, and the number of the others.
 std::string name_list(const std::set<std::string>& names);
 

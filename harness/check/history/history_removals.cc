@@ -26,7 +26,7 @@ Removals::Removals(const History& history, const Audit& audit, const WriteIndex&
   for (const History::Read& read : history.reads) add_read(read);
   for (const Write& write : history.writes) {
     Log* const log = thinned_log(write.place);
-    if (log != nullptr && write.offset >= 0) log->records.try_emplace(write.offset, Record{write.value});
+    if (log != nullptr && write.offset >= 0) log->records.try_emplace(write.offset, Record{record_of(write)});
   }
   for (const History::Delivery& delivery : history.deliveries) thinned_log(delivery.place);
   for (auto& [place, log] : logs_) {
@@ -54,7 +54,7 @@ Removals::Log* Removals::thinned_log(const History::Place& place) {
 void Removals::add_read(const History::Read& read) {
   Log* const log = thinned_log(read.place);
   if (log == nullptr) return;
-  Record& record = log->records.try_emplace(read.offset, Record{read.value}).first->second;
+  Record& record = log->records.try_emplace(read.offset, Record{record_of(read)}).first->second;
   std::int64_t& end = log->ends[read.seen];
   end = std::max(end, read.offset + 1);
   if (read.client != writes_.reader_of_all() && read.client != writes_.reader_of_committed()) return;
@@ -66,10 +66,9 @@ void Removals::index_offsets(const History::Place& place, Log& log) const {
   auto behind = static_cast<std::int64_t>(log.records.size());
   for (auto& [offset, record] : log.records) {
     record.unknown_behind = log.records.rbegin()->first - offset - --behind;
-    log.last_offsets[record.value] = offset;
-    const Write* const write = writes_.write_at(place, offset, record.value);
-    // A stranger may have sent the same value with another key.
-    if (write == nullptr || (audit_.strangers && write->offset != offset)) continue;
+    log.last_offsets[record.id] = offset;
+    const Write* const write = writes_.write_at(place, offset, record.id);
+    if (write == nullptr) continue;
     record.write = write;
     if (write->fate != Fate::done || (write->offset != offset && !writes_.is_kept_once(*write))) continue;
     std::int64_t& end = log.ends[write->ended];
@@ -87,7 +86,7 @@ void Removals::index_keys(const History::Place& place, Log& log) const {
     key->placed[offset] = {record.write == nullptr ? 0 : replaces_after(*record.write),
                            record.audited_as_committed ? record.audited : 0};
     if (record.audited_as_committed) key->last_audited = offset;
-    if (record.write == nullptr ? record.value.empty() : record.write->tombstone)
+    if (record.write == nullptr ? record.id.value.empty() : record.write->tombstone)
       key->last_tombstone = offset;
     if (record.write != nullptr) placed_writes.insert(record.write - history_.writes.data());
   }
@@ -140,7 +139,7 @@ std::int64_t Removals::end_before(const Log& log, Moment moment) {
 // A Pulsar producer is told no offset, but its message follows whatever the log held when it was sent.
 std::int64_t Removals::lowest_offset(const Log& log, const Write& write) const {
   if (write.offset >= 0) return write.offset;
-  const auto seen = log.last_offsets.find(write.value);
+  const auto seen = log.last_offsets.find(record_of(write));
   if (seen != log.last_offsets.end() && log.records.at(seen->second).write == &write) return seen->second;
   return end_before(log, write.begun);
 }
@@ -156,7 +155,7 @@ bool Removals::may_be_gone(const History::Place& place, std::int64_t offset, Mom
   const Log& log = found->second;
   const Record& record = log.records.at(offset);
   const bool is_read_later = record.audited >= at;
-  if (offset < log.start && !is_read_later) return true;
+  if (offset < audit_.log_start_at(place, at) && !is_read_later) return true;
   if (!log.compacted || at <= log.idle_until) return false;
   if (is_read_later && audit_.log_kind == LogKind::shared) return false;
   if (record.write == nullptr) return true;
@@ -184,12 +183,13 @@ bool Removals::may_be_missing(const Write& write) const {
   return offset < log.start || (log.compacted && may_be_cleaned(log, {write, offset}, kEndOfRun));
 }
 
-bool Removals::may_lose_a_copy(const History::Place& place, std::string_view value) const {
+bool Removals::may_lose_a_copy(const History::Place& place, RecordId record, Moment at) const {
   const auto found = logs_.find(place);
   if (found == logs_.end()) return false;
   const Log& log = found->second;
-  const Write* const write = writes_.only_write(place, value);
-  if (write == nullptr || audit_.strangers) return log.compacted || log.start > 0;
+  if (audit_.log_start_at(place, at) == 0 && (!log.compacted || at <= log.idle_until)) return false;
+  const Write* const write = writes_.only_write(place, record);
+  if (write == nullptr) return log.compacted || log.start > 0;
   if (writes_.is_kept_once(*write)) return may_be_missing(*write);
   return end_before(log, write->begun) < log.start || (log.compacted && is_cleanable(*write));
 }
@@ -198,8 +198,6 @@ bool Removals::may_be_cleaned(const Log& log, const Subject& subject, Moment at)
   const Write& write = subject.write;
   if (!is_cleanable(write)) return false;
   if (!write.key) return true;
-  // A stranger's tombstone may have replaced the record and expired unseen.
-  if (audit_.strangers && log.tombstones_expire) return true;
   // Pulsar's compaction takes an empty message for a tombstone.
   const bool deletes = write.tombstone || (history_.clients[write.client].publishes && write.value.empty());
   if (deletes && may_expire(log, subject)) return true;
@@ -251,9 +249,9 @@ bool Removals::may_be_replaced(const Log& log, const Key& key, const Subject& su
   // Each search begins where it is most likely to succeed, which keeps the check of a long history linear.
   if (at == kEndOfRun) return std::any_of(key.unplaced.rbegin(), key.unplaced.rend(), replaces);
   if (std::ranges::any_of(key.unplaced, replaces)) return true;
-  // A copy or a stranger's record may have lain at an offset that nobody read before it was replaced in turn.
+  // A copy may have lain at an offset that nobody read before it was replaced in turn.
   return subject.record != nullptr && !is_audited && subject.record->unknown_behind > 0 &&
-         (key.copied_after < at || audit_.strangers);
+         key.copied_after < at;
 }
 
 }  // namespace wt::clients

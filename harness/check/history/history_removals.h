@@ -1,7 +1,7 @@
 // Decides whether retention or a log cleaner can have removed a record by a given moment. This is the only
 // excuse for a skipped or missing record in an intact log.
 //
-// Retention can remove the records below the final log start offset. A cleaner can remove a record
+// Retention can remove the records below the log start of that moment. A cleaner can remove a record
 //   - once a later record with its key has been sent and, in a transaction, its commit has been requested;
 //   - if it has no key, or belongs to a transaction that may have been aborted;
 //   - if it is a tombstone that may have expired.
@@ -20,15 +20,12 @@
 
 namespace wt::clients {
 
-// This moment follows all others.
-inline constexpr History::Moment kEndOfRun = std::numeric_limits<History::Moment>::max();
-
 // The arguments of the constructor must outlive it.
 class Removals {
  public:
   // A response or a read has shown that this record was at its offset.
   struct Record {
-    std::string_view value;
+    RecordId id;
     const History::Write* write = nullptr;  // It is null if the key is unknown.
     History::Moment audited = 0;            // A reader of the whole log last received it at this moment.
     bool audited_as_committed = false;
@@ -44,8 +41,8 @@ class Removals {
   bool may_be_compacted(const History::Write& write, History::Moment at) const;
   // Whether the final log may lack the record of a committed write.
   bool may_be_missing(const History::Write& write) const;
-  // Whether any record with this value may have been removed, including the copies that retries have stored.
-  bool may_lose_a_copy(const History::Place& place, std::string_view value) const;
+  // Whether the record may have been removed by then, including the copies that retries have stored.
+  bool may_lose_a_copy(const History::Place& place, RecordId record, History::Moment at) const;
 
  private:
   // The records and writes with one key that can replace an earlier record.
@@ -67,8 +64,8 @@ class Removals {
     History::Moment idle_until = 0;
     bool tombstones_expire = true;
     std::map<std::int64_t, Record> records;
-    std::map<std::string_view, std::int64_t> last_offsets;  // by value
-    std::map<History::Moment, std::int64_t> ends;           // The log had reached these offsets by then.
+    std::map<RecordId, std::int64_t> last_offsets;
+    std::map<History::Moment, std::int64_t> ends;  // The log had reached these offsets by then.
     std::map<std::string_view, Key> keys;
     Key unknown_key;
   };

@@ -7,7 +7,8 @@ WriteIndex::WriteIndex(const History& history, const Audit& audit) : history_(hi
     Partition& partition = partitions_[write.place];
     partition.writes.push_back(&write);
     if (write.offset >= 0) partition.by_offset[write.offset] = &write;
-    Sends& sends = partition.by_value[write.value];
+    if (write.id.first >= 0) partition.by_id[write.id] = &write;
+    Sends& sends = partition.by_record[record_of(write)];
     if (sends.count++ == 0) sends.first = &write;
     sends.all_kept_once = sends.all_kept_once && is_kept_once(write);
     if (write.offset >= 0 && is_kept_once(write)) continue;
@@ -28,31 +29,43 @@ std::span<const History::Write* const> WriteIndex::writes_in(const History::Plac
   return partition->second.writes;
 }
 
-const WriteIndex::Sends* WriteIndex::sends_of(const History::Place& place, std::string_view value) const {
+const WriteIndex::Sends* WriteIndex::sends_of(const History::Place& place, RecordId record) const {
   const auto partition = partitions_.find(place);
   if (partition == partitions_.end()) return nullptr;
-  const auto sends = partition->second.by_value.find(value);
-  return sends == partition->second.by_value.end() ? nullptr : &sends->second;
+  const auto sends = partition->second.by_record.find(record);
+  return sends == partition->second.by_record.end() ? nullptr : &sends->second;
 }
 
-const History::Write* WriteIndex::only_write(const History::Place& place, std::string_view value) const {
-  const Sends* const sends = sends_of(place, value);
+const History::Write* WriteIndex::only_write(const History::Place& place, RecordId record) const {
+  const Sends* const sends = sends_of(place, record);
   return sends != nullptr && sends->count == 1 ? sends->first : nullptr;
 }
 
 const History::Write* WriteIndex::write_at(const History::Place& place, std::int64_t offset,
-                                           std::string_view value) const {
-  const Sends* const sends = sends_of(place, value);
+                                           RecordId record) const {
+  const Sends* const sends = sends_of(place, record);
   if (sends == nullptr) return nullptr;
   if (sends->count == 1) return sends->first;
   const std::map<std::int64_t, const History::Write*>& by_offset = partitions_.at(place).by_offset;
   const auto told = by_offset.find(offset);
-  if (told != by_offset.end() && told->second->value == value) return told->second;
-  return sends->movable_count == 1 && !audit_.strangers ? sends->last_movable : nullptr;
+  if (told != by_offset.end() && record_of(*told->second) == record) return told->second;
+  return sends->movable_count == 1 ? sends->last_movable : nullptr;
+}
+
+const History::Write* WriteIndex::write_of(const History::Delivery& delivery) const {
+  const Sends* const sends = sends_of(delivery.place, record_of(delivery));
+  if (sends == nullptr) return nullptr;
+  if (sends->count == 1) return sends->first;
+  const auto& by_id = partitions_.at(delivery.place).by_id;
+  const auto told = by_id.find(delivery.id);
+  return told != by_id.end() && told->second->value == delivery.value ? told->second : nullptr;
 }
 
 bool WriteIndex::is_kept_once(const History::Write& write) const {
   const History::Client& client = history_.clients[write.client];
+  // Each append of anybody else counts as a send of its own.
+  if (client.origin != History::Origin::simulated) return true;
+  if (write.may_be_copied) return false;
   return client.publishes ? audit_.deduplicated.contains(write.place.first) : client.once;
 }
 

@@ -1,6 +1,7 @@
 // Finds the write from which a record stems, and the clients that the audit names.
 #pragma once
 
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -12,10 +13,40 @@
 
 namespace wt::clients {
 
+// A record is known by its send. Only where that is unknown, as in a history file, does its value count.
+struct RecordId {
+  std::uint32_t send = 0;
+  std::string_view value;
+
+  std::string text() const { return std::string(value); }
+  friend std::strong_ordering operator<=>(const RecordId& one, const RecordId& other) {
+    return one.send != 0 || other.send != 0 ? one.send <=> other.send : one.value <=> other.value;
+  }
+  friend bool operator==(const RecordId& one, const RecordId& other) { return std::is_eq(one <=> other); }
+};
+
+// Takes a write, a read or a delivery, which must outlive the result.
+template <class Event>
+RecordId record_of(const Event& event) {
+  return {event.send, event.value};
+}
+
+// Whether it is a simulated client or the command write_records, whose results the test itself gets.
+inline bool is_tests_own(const History::Client& client) {
+  return client.origin == History::Origin::simulated || client.origin == History::Origin::command;
+}
+
+// Makes it unknown whether and where the record was stored.
+inline void forget_result(History::Write& write) {
+  write.fate = Fate::unknown;
+  write.offset = -1;
+  write.id = {-1, 0};
+}
+
 // The history and the audit must outlive it.
 class WriteIndex {
  public:
-  // All writes of one value to one partition.
+  // All writes to one partition that cannot be told apart.
   struct Sends {
     std::size_t count = 0;
     const History::Write* first = nullptr;
@@ -28,13 +59,14 @@ class WriteIndex {
   WriteIndex(const History& history, const Audit& audit);
 
   std::span<const History::Write* const> writes_in(const History::Place& place) const;
-  // Returns null if nobody has sent the value.
-  const Sends* sends_of(const History::Place& place, std::string_view value) const;
-  // Returns null unless exactly one write has the value.
-  const History::Write* only_write(const History::Place& place, std::string_view value) const;
+  // Returns null if nobody has sent the record.
+  const Sends* sends_of(const History::Place& place, RecordId record) const;
+  // Returns null unless exactly one write can be meant.
+  const History::Write* only_write(const History::Place& place, RecordId record) const;
   // The offset also tells writes with the same value apart, such as tombstones. Returns null if it does not.
-  const History::Write* write_at(const History::Place& place, std::int64_t offset,
-                                 std::string_view value) const;
+  const History::Write* write_at(const History::Place& place, std::int64_t offset, RecordId record) const;
+
+  const History::Write* write_of(const History::Delivery& delivery) const;
 
   // Whether a retry cannot have stored a second copy.
   bool is_kept_once(const History::Write& write) const;
@@ -48,7 +80,8 @@ class WriteIndex {
  private:
   struct Partition {
     std::vector<const History::Write*> writes;
-    std::map<std::string_view, Sends> by_value;
+    std::map<RecordId, Sends> by_record;
+    std::map<History::MessageId, const History::Write*> by_id;
     std::map<std::int64_t, const History::Write*> by_offset;
   };
 

@@ -11,7 +11,6 @@ namespace wt::clients {
 namespace {
 
 using Acquisitions = std::vector<const History::Acquisition*>;  // of one record
-using Found = std::map<std::string, std::string>;               // the first sentence of each kind
 
 std::string record_name(const History::Place& place, std::int64_t offset) {
   return "offset " + std::to_string(offset) + " of " + place.first + "-" + std::to_string(place.second);
@@ -20,7 +19,7 @@ std::string record_name(const History::Place& place, std::int64_t offset) {
 // A replaced leader may still deliver a record, so a delivery counts only if its broker proved to be the
 // leader by confirming an acknowledgement. One that had not heard of the acceptance's epoch may have led
 // again by then.
-void check_redelivery(const History& history, const Acquisitions& all, Found& found) {
+void check_redelivery(const History& history, const Acquisitions& all, Findings& findings) {
   for (const History::Acquisition* const earlier : all) {
     if (earlier->finished != Fate::done) continue;
     const std::int32_t accepted_in = std::max(earlier->leader_epoch, earlier->brokers_epoch);
@@ -28,35 +27,40 @@ void check_redelivery(const History& history, const Acquisitions& all, Found& fo
       if (later->asked < earlier->confirmed || later->confirmed == 0 || later->brokers_epoch < accepted_in ||
           later->leader_epoch < earlier->leader_epoch)
         continue;
-      found.emplace("redelivered", "'" + history.clients[later->client].name + "' has got " +
-                                       record_name(later->place, later->offset) + " after '" +
-                                       history.clients[earlier->client].name +
-                                       "' had accepted or rejected it.");
+      findings.add(AnomalyKind::redelivered,
+                   {later->place, later->confirmed, history.clients[later->client].share->group},
+                   "'" + history.clients[later->client].name + "' has got " +
+                       record_name(later->place, later->offset) + " after '" +
+                       history.clients[earlier->client].name + "' had accepted or rejected it.");
     }
   }
+}
+
+History::Moment passed_at(const Audit::ShareGroup& group, const History::Read& record) {
+  const auto moments = group.earlier_starts.find(record.place);
+  if (moments == group.earlier_starts.end()) return kEndOfRun;
+  const auto first = moments->second.upper_bound(record.offset);
+  return first == moments->second.end() ? kEndOfRun : first->second;
 }
 
 // Returns how many failed fetches can have used up a delivery of the record. One that was asked after the
 // group had passed the record cannot have, nor one that was refused before the record was sent.
 std::int64_t unseen_deliveries(const History& history, const Audit& audit, const WriteIndex& writes,
                                const std::string& id, const History::Read& record) {
-  History::Moment passed = kEndOfRun;
-  const auto& starts = audit.share_groups.at(id).earlier_starts;
-  if (const auto moments = starts.find(record.place); moments != starts.end()) {
-    const auto first = moments->second.upper_bound(record.offset);
-    if (first != moments->second.end()) passed = first->second;
-  }
-  const History::Write* const write = writes.write_at(record.place, record.offset, record.value);
+  const History::Moment passed = passed_at(audit.share_groups.at(id), record);
+  const History::Write* const write = writes.write_at(record.place, record.offset, record_of(record));
   return std::ranges::count_if(history.failed_share_fetches, [&](const auto& one) {
     const auto& [asked, place] = one.first;
     if (one.second.group != id || place != record.place || asked > passed) return false;
+    const auto hidden = audit.hidden_share_fetches.lower_bound(asked);
     return one.second.refused == 0 ||
-           (audit.errors_hide_results && (write == nullptr || write->begun < one.second.refused));
+           (hidden != audit.hidden_share_fetches.end() && *hidden < one.second.refused &&
+            (write == nullptr || write->begun < one.second.refused));
   });
 }
 
 void check_group(const History& history, const Audit& audit, const LossEffects& effects,
-                 const std::string& id, const Audit::ShareGroup& group, Found& found) {
+                 const std::string& id, const Audit::ShareGroup& group, Findings& findings) {
   const auto is_judged = [&](const History::Place& place) {
     return !audit.deleted.contains(place.first) && !effects.truncated.contains(place);
   };
@@ -69,7 +73,7 @@ void check_group(const History& history, const Audit& audit, const LossEffects& 
       records[one.place][one.offset].push_back(&one);
   }
   for (const auto& [place, by_offset] : records) {
-    for (const auto& [offset, all] : by_offset) check_redelivery(history, all, found);
+    for (const auto& [offset, all] : by_offset) check_redelivery(history, all, findings);
   }
   const bool from_start = std::ranges::all_of(history.clients, [&is_member](const History::Client& client) {
     return !is_member(client) || client.share->from_start;
@@ -82,35 +86,33 @@ void check_group(const History& history, const Audit& audit, const LossEffects& 
         read.offset >= start->second || !is_judged(read.place))
       continue;
     const std::map<std::int64_t, Acquisitions>& by_offset = records[read.place];
-    const bool may_start_late = !from_start || history.may_start_at_end.contains({id, read.place});
-    if (may_start_late && (by_offset.empty() || read.offset < by_offset.begin()->first)) continue;
+    const bool precedes_all = by_offset.empty() || read.offset < by_offset.begin()->first;
+    if (precedes_all && !from_start) continue;
     const auto got = by_offset.find(read.offset);
     if (got != by_offset.end() && std::ranges::any_of(got->second, is_finished)) continue;
     const std::int64_t deliveries = got == by_offset.end() ? 0 : std::ssize(got->second);
     if (deliveries + unseen_deliveries(history, audit, writes, id, read) >= group.delivery_limit) continue;
-    found.emplace("abandoned",
-                  "The share group '" + id + "' has passed " + record_name(read.place, read.offset) +
-                      ", which nobody accepted or rejected, after " + std::to_string(deliveries) + " of " +
-                      std::to_string(group.delivery_limit) + " deliveries.");
+    if (precedes_all && history.may_start_at_end.contains({id, read.place})) {
+      findings.excuse(AnomalyKind::abandoned, Gap::share_start,
+                      "a broker did not know yet where '" + id + "' starts");
+      continue;
+    }
+    findings.add(AnomalyKind::abandoned, {read.place, passed_at(group, read), id},
+                 "The share group '" + id + "' has passed " + record_name(read.place, read.offset) +
+                     ", which nobody accepted or rejected, after " + std::to_string(deliveries) + " of " +
+                     std::to_string(group.delivery_limit) + " deliveries.");
   }
 }
 
 }  // namespace
 
-std::vector<Anomaly> check_share_groups(const History& history, const Audit& audit) {
-  const auto interferes = [](const History::Client& client) {
-    return client.share && client.share->group.empty();
-  };
-  if (audit.strangers || std::ranges::any_of(history.clients, interferes)) return {};
-  Found found;
+void check_share_groups(const History& history, const Audit& audit, Findings& findings) {
+  const std::size_t first = findings.anomalies().size();
   const LossEffects effects = effects_of_losses(history, audit);
   for (const auto& [id, group] : audit.share_groups) {
-    if (!effects.share_groups.contains(id)) check_group(history, audit, effects, id, group, found);
+    if (!effects.share_groups.contains(id)) check_group(history, audit, effects, id, group, findings);
   }
-  std::vector<Anomaly> anomalies;
-  anomalies.reserve(found.size());
-  for (const auto& [kind, what] : found) anomalies.push_back({kind, what});
-  return anomalies;
+  findings.sort_from(first);
 }
 
 }  // namespace wt::clients

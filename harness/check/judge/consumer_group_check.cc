@@ -1,19 +1,13 @@
 // Classic, consumer and streams groups must read and commit everything.
 #include <algorithm>
 
+#include "absl/strings/numbers.h"
+#include "harness/check/judge/final_logs.h"
 #include "harness/check/judge/workload_checks.h"
-#include "sim/config/resolver.h"
-#include "sim/config/rows.h"
+#include "sim/clients/actor.h"
 
 namespace wt::harness::scenario {
 namespace {
-
-// Notes whether a group without members may have forgotten what it had committed.
-void note_offset_expiry(Ending& ending) {
-  const std::int64_t minutes =
-      config::Resolver(ending.cluster().broker_file()).get(config::broker::kOffsetsRetentionMinutes);
-  ending.audit().offsets_expire = ending.audit().duration_ms / 60'000 >= minutes;
-}
 
 std::map<std::string, Ending::Group> consumer_groups(Ending& ending) {
   std::map<std::string, Ending::Group> out;
@@ -43,6 +37,44 @@ bool is_displaced(const cluster::json::object& answer) {
          (error->at("code") == "FENCED_INSTANCE_ID" || error->at("code") == "UNRELEASED_INSTANCE_ID");
 }
 
+// A static leader that returns takes the present partitions for the assigned ones. Java's consumer too then
+// misses a partition that was added since the last assignment, until the group rebalances.
+bool is_missed_by_static_leader(Ending& ending, const Ending::Group& group,
+                                const clients::History::Place& place) {
+  const auto& counts = ending.audit().metadata[{clients::Audit::Fact::partitions, place.first, ""}];
+  std::int32_t first_count = 0;
+  if (counts.empty() || !absl::SimpleAtoi(counts.begin()->second, &first_count) || place.second < first_count)
+    return false;
+  bool is_inherited = false;
+  for (const std::string& name : group.members) {
+    const clients::GroupMember& member = *ending.simulated_clients().find(name)->actor->consumer()->member();
+    if (std::ranges::count(member.partitions(), place) > 0) return false;
+    is_inherited = is_inherited || (member.placed() && member.has_inherited(place));
+  }
+  return is_inherited;
+}
+
+std::set<clients::History::Place> missed_partitions(Ending& ending, const Ending::Group& group) {
+  std::set<clients::History::Place> missed;
+  for (const auto& [place, end] : ending.ends()) {
+    if (end > 0 && is_missed_by_static_leader(ending, group, place)) missed.insert(place);
+  }
+  return missed;
+}
+
+void note_drained(Ending& ending, const std::string& id, const Ending::Group& group) {
+  const std::set<clients::History::Place> missed = missed_partitions(ending, group);
+  for (const auto& [place, end] : ending.ends()) {
+    if (!group.topics.contains(place.first) || missed.contains(place)) continue;
+    ending.audit().drained[id][place] = end;
+    ending.audit().progress.push_back({id, place, end, ending.history().last + 1});
+  }
+  for (const clients::History::Place& place : missed)
+    ending.excused().emplace(clients::Gap::static_leader,
+                             "Nobody in '" + id + "' reads " + partition_text(place) +
+                                 ", which was added before its static leader was replaced.");
+}
+
 // Members read and commit until nothing is left for their groups.
 bool drain_groups(Ending& ending) {
   const clients::LossEffects effects = ending.losses();
@@ -60,15 +92,11 @@ bool drain_groups(Ending& ending) {
                            [](const auto& answer) { return cannot_begin(answer.second); }) ||
                std::ranges::all_of(*polled, [](const auto& answer) { return is_displaced(answer.second); });
       ending.note_awaited("the group '" + id + "' keeps reading records");
-      drained = ending.history().reads.size() == seen && ending.has_read_all(id, group, effects);
+      drained = ending.history().reads.size() == seen &&
+                ending.has_read_all(id, group, effects, missed_partitions(ending, group));
       if (!drained) ending.look_away(limit_ns);
     }
-    if (!drained) continue;
-    for (const auto& [place, end] : ending.ends()) {
-      if (group.topics.count(place.first) == 0) continue;
-      ending.audit().drained[id][place] = end;
-      ending.audit().progress.push_back({id, place, end, ending.history().last + 1});
-    }
+    if (drained) note_drained(ending, id, group);
   }
   return true;
 }
@@ -76,10 +104,7 @@ bool drain_groups(Ending& ending) {
 }  // namespace
 
 WorkloadCheck consumer_group_check() {
-  return {.drain = &drain_groups,
-          .subject = "group",
-          .stuck = "a group does not get on",
-          .complete_audit = &note_offset_expiry};
+  return {.drain = &drain_groups, .subject = "group", .stuck = "a group does not get on"};
 }
 
 }  // namespace wt::harness::scenario

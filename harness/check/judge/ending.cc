@@ -5,7 +5,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/check/judge/replica_checks.h"
-#include "harness/check/judge/witness.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/controller/names.h"
 
@@ -24,10 +23,22 @@ Ending::Ending(Stage& stage, const clients::History& history, clients::Audit kno
       cluster_(stage.cluster()),
       history_(history),
       audit_(std::move(known)),
-      patience_ns_(patience_ns) {
-  audit_.strangers = stage.has_outsiders();
-  using LogKind = clients::Audit::LogKind;
-  audit_.log_kind = cluster_.options().replicated ? LogKind::replicated : LogKind::shared;
+      patience_ns_(patience_ns) {}
+
+void Ending::update_audit(clients::Audit known) {
+  known.all = std::move(audit_.all);
+  known.committed = std::move(audit_.committed);
+  known.log_starts = std::move(audit_.log_starts);
+  known.drained = std::move(audit_.drained);
+  known.progress = std::move(audit_.progress);
+  known.acknowledged = std::move(audit_.acknowledged);
+  known.share_groups = std::move(audit_.share_groups);
+  audit_ = std::move(known);
+  note_losses(cluster_, audit_);
+  // No client knows what is written into an internal topic.
+  cluster_.image()->for_each_topic([this](const controller::TopicState& topic) {
+    if (controller::is_internal_topic(topic.name)) audit_.deleted.insert(topic.name);
+  });
 }
 
 void Ending::note_ends() {
@@ -40,10 +51,7 @@ void Ending::each_partition(const std::function<void(const std::string&, std::in
   const controller::ImagePtr image = cluster_.image();
   if (image == nullptr) return;
   image->for_each_topic([&](const controller::TopicState& topic) {
-    if (controller::is_internal_topic(topic.name)) {
-      audit_.deleted.insert(topic.name);  // no client knows what is written there
-      return;
-    }
+    if (controller::is_internal_topic(topic.name)) return;
     for (std::int32_t number = 0; number < topic.partition_count(); ++number) visit(topic.name, number);
   });
 }
@@ -104,7 +112,9 @@ std::vector<std::string> Ending::client_names() const {
 
 std::vector<clients::History::Client> Ending::living() {
   std::map<std::string, const clients::History::Client*> latest;  // a name may have been used before
-  for (const clients::History::Client& known : history_.clients) latest[known.name] = &known;
+  for (const clients::History::Client& known : history_.clients) {
+    if (known.origin == clients::History::Origin::simulated) latest[known.name] = &known;
+  }
   std::vector<clients::History::Client> out;
   for (const std::string& name : client_names()) out.push_back(*latest.at(name));
   return out;
@@ -135,8 +145,8 @@ std::optional<std::map<std::string, object>> Ending::tell_all(const Group& group
   return answers;
 }
 
-bool Ending::has_read_all(const std::string& id, const Group& group, const clients::LossEffects& effects) {
-  std::set<clients::History::Place> done;
+bool Ending::has_read_all(const std::string& id, const Group& group, const clients::LossEffects& effects,
+                          std::set<clients::History::Place> done) {
   const object state = cluster::parse_answer(stage_.query(object{{"get", "group"}, {"group", id}}));
   if (const auto* offsets = state.if_contains("offsets")) {
     for (const auto& offset : offsets->as_array()) {

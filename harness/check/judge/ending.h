@@ -30,6 +30,9 @@ class Ending {
   const clients::History& history() const { return history_; }
   clients::Audit& audit() { return audit_; }
 
+  // Takes what the witness knows by now, and keeps what the judge has found out itself.
+  void update_audit(clients::Audit known);
+
   // A request whose client has given up may still append at any time, so readers must reach only these ends.
   void note_ends();
   const LogEnds& ends() const { return ends_; }
@@ -49,15 +52,20 @@ class Ending {
   // A broker may also finish its shutdown, or learn that it was unregistered, after everything was healed.
   bool start_brokers(const Minority& except);
 
+  const cluster::Clients& simulated_clients() const { return stage_.clients(); }
+  // What the checks of the workloads have excused.
+  std::set<clients::Omission>& excused() { return excused_; }
+
   std::vector<std::string> client_names() const;
   std::vector<clients::History::Client> living();
   // Returns the response only if it is an error or pending, because the history has the records of a poll.
   cluster::json::object outcome_of(const cluster::json::object& request);
   // Returns each member's outcome by its name, or nothing if one of them does not finish.
   std::optional<std::map<std::string, cluster::json::object>> tell_all(const Group& group, const char* word);
-  // Whether the group has a commit at the end of every partition that has records. If not, awaited() names
-  // one.
-  bool has_read_all(const std::string& id, const Group& group, const clients::LossEffects& effects);
+  // Whether the group has a commit at the end of every partition that has records, besides those that count
+  // as `done`. If not, awaited() names one.
+  bool has_read_all(const std::string& id, const Group& group, const clients::LossEffects& effects,
+                    std::set<clients::History::Place> done = {});
 
  private:
   Stage& stage_;
@@ -66,6 +74,7 @@ class Ending {
   clients::Audit audit_;
   DurationNs patience_ns_;
   LogEnds ends_;
+  std::set<clients::Omission> excused_;
   std::string awaited_;
 };
 

@@ -6,40 +6,35 @@
 #include <string>
 #include <vector>
 
-#include "harness/check/history/history_check.h"
-#include "sim/cluster/cluster.h"
+#include "harness/check/witness/witness.h"
 
 namespace wt::harness::scenario {
 
-bool breaks_exactly_once(const clients::Anomaly& anomaly);
-
-// Judges a run as if every producer were idempotent and no log could lose a record.
-std::vector<clients::Anomaly> check_exactly_once(clients::History history, clients::Audit audit);
+// Judges the test's own sends as if every producer were idempotent and no log could lose a record.
+std::vector<clients::Anomaly> check_exactly_once(clients::History history, clients::Audit audit,
+                                                 std::vector<clients::Excuse> excuses);
 
 // Applies that check to each incarnation of the topics that a run deletes. It reads the storage, because a
 // Fetch in the middle of the run would change its timing.
 class DeletionWatch {
  public:
-  DeletionWatch(cluster::Cluster& cluster, const clients::History& history)
-      : cluster_(cluster), history_(history) {}
+  DeletionWatch(cluster::Cluster& cluster, const clients::History& history, const check::Witness& witness)
+      : cluster_(cluster), history_(history), witness_(witness) {}
 
-  // Checks the present topic of that name. Call it before each deletion, and at the end of the run.
-  void check(const std::string& name, const clients::Audit& known);
+  // Call it at each deletion, and for the last incarnation at the end of the run.
+  void check_topic(const controller::TopicState& topic);
 
   const std::vector<clients::Anomaly>& anomalies() const noexcept { return anomalies_; }
   // A log of each of these topics could not be read.
   const std::set<std::string>& unread() const noexcept { return unread_; }
 
  private:
-  struct Incarnation {
-    Uuid id;
-    clients::History::Moment begun = 0;  // Its predecessor was last checked at this moment.
-    clients::History::Moment checked = 0;
-  };
+  clients::History writes_to(const controller::TopicState& topic);
 
   cluster::Cluster& cluster_;
   const clients::History& history_;
-  std::map<std::string, Incarnation> incarnations_;
+  const check::Witness& witness_;
+  std::map<std::string, clients::History::Moment> checked_;  // The predecessor of each topic ended then.
   std::vector<clients::Anomaly> anomalies_;
   std::set<std::string> unread_;
 };

@@ -8,15 +8,16 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/check/history/history_losses.h"
-#include "harness/check/judge/damage_watch.h"
+#include "harness/check/history/history_writes.h"
+#include "harness/check/history/share_check.h"
 #include "harness/check/judge/exactly_once.h"
 #include "harness/check/judge/log_model.h"
 #include "harness/check/judge/models.h"
 #include "harness/check/judge/progress_check.h"
 #include "harness/check/judge/replica_checks.h"
-#include "harness/check/judge/witness.h"
 #include "harness/check/judge/workload_checks.h"
 #include "harness/check/judge/zombie_check.h"
+#include "harness/check/witness/witness.h"
 #include "harness/core/runner/waiting_report.h"
 #include "harness/core/timeline/command_phrases.h"
 #include "sim/clients/actor.h"
@@ -30,6 +31,7 @@
 namespace wt::harness::scenario {
 namespace {
 
+using clients::AnomalyKind;
 using cluster::json::object;
 
 constexpr std::int64_t kLongestAudit_ms = 3'600'000;  // The judge's patience usually ends first.
@@ -42,9 +44,21 @@ std::array<WorkloadCheck, 3> workload_checks() {
   return {consumer_group_check(), share_group_check(), subscription_check()};
 }
 
+bool has_only_failed_sends(const clients::History& history) {
+  bool has_sends = false;
+  for (const clients::History::Write& write : history.writes) {
+    // Seeded input must not hide it.
+    const clients::History::Origin origin = history.clients[write.client].origin;
+    if (origin == clients::History::Origin::command || origin == clients::History::Origin::load) continue;
+    if (write.fate == clients::Fate::done || write.is_opaque) return false;
+    has_sends = true;
+  }
+  return has_sends;
+}
+
 class Judge {
  public:
-  Judge(Stage& stage, const clients::History& history, Witness& witness, const JudgeOptions& options)
+  Judge(Stage& stage, const clients::History& history, check::Witness& witness, const JudgeOptions& options)
       : ending_(stage, history, witness.known(), options.patience_ns),
         witness_(witness),
         stage_(stage),
@@ -54,62 +68,57 @@ class Judge {
         options_(options) {}
 
   Judgement run() {
-    check();
-    for (std::string& sentence : clients::describe_effects(ending_.losses()))
-      judgement_.left_out.push_back(std::move(sentence));
-    if (!removed_.empty()) {
-      judgement_.left_out.push_back("The judge has killed " + clients::name_list(removed_) +
-                                    ", which a loss had kept busy for more than a minute.");
+    const bool has_logs = options_.can_read && read_final_logs();
+    if (cluster_.kernel().finding()) return std::move(judgement_);
+    ending_.update_audit(witness_.audit());
+    // What clients have seen so far must be right even if the run does not come to its end.
+    if (!has_logs) audit_.forget_final_logs();
+    if (options_.wants_exactly_once && has_logs)
+      judgement_.anomalies = check_exactly_once(history_, audit_, witness_.excuses());
+    if (!judgement_.anomalies.empty()) return std::move(judgement_);
+    if (!is_sound(history_)) {
+      look_for_zombies();
+    } else if (hanging_) {
+      report_zombie(*hanging_, {});
     }
-    if (!judgement_.notes.empty()) judgement_.gaps.insert(Gap::waived);
-    judgement_.notes.insert(unjudged_schemas_.begin(), unjudged_schemas_.end());
-    judgement_.left_out.insert(judgement_.left_out.end(), judgement_.notes.begin(), judgement_.notes.end());
-    note_gaps();
-    judgement_.has_excused = has_excused();
+    note_omissions();
     return std::move(judgement_);
   }
 
  private:
-  void note_gaps() {
-    const clients::LossEffects effects = ending_.losses();
-    const auto has_client = [this](const auto& is_it) {
-      return std::ranges::any_of(history_.clients, is_it);
-    };
-    const auto is_raw = [](const clients::History::Client& one) {
-      return one.share && one.share->group.empty();
-    };
-    const auto may_start_late = [this](const clients::History::Client& one) {
-      return one.share && one.share->from_start &&
-             std::ranges::any_of(history_.may_start_at_end,
-                                 [&one](const auto& late) { return late.first == one.share->group; });
-    };
-    for (const auto& [gap, is_there] :
-         {std::pair(Gap::lost_records, !effects.truncated.empty()),
-          {Gap::undecided_transactions, effects.all_undecided || !effects.undecided.empty()},
-          {Gap::lost_group_state, !effects.groups.empty()},
-          {Gap::lost_share_state, !effects.share_groups.empty()},
-          {Gap::stalled_clients, !removed_.empty()},
-          {Gap::changed_topic, !witness_.known().deleted.empty()},
-          {Gap::share_start, has_client(may_start_late)},
-          {Gap::raw_share_request, has_client(is_raw)},
-          {Gap::unknown_schemas, !unjudged_schemas_.empty()},
-          {Gap::real_clients, audit_.strangers},
-          {Gap::unknown_retention, witness_.retention().has_unjudged_trims()}}) {
-      if (is_there) judgement_.gaps.insert(gap);
-    }
+  void leave_out(Gap gap, std::string sentence) {
+    judgement_.left_out.emplace_back(gap, std::move(sentence));
+  }
+  void excuse(Gap gap, std::string sentence) {
+    judgement_.has_excused = true;
+    leave_out(gap, std::move(sentence));
   }
 
-  bool has_excused() {
-    const auto has = [this](Gap gap) { return judgement_.gaps.contains(gap); };
-    if (has(Gap::zombie) || has(Gap::stalled_clients) || has(Gap::blocked_id) || has(Gap::waived))
-      return true;
-    if (audit_.committed.empty() || !(ending_.has_lost_committed_records() || has(Gap::share_start)))
-      return false;
-    clients::History history = history_;
-    history.may_start_at_end.clear();
+  void note_omissions() {
+    std::ranges::move(clients::describe_effects(ending_.losses()), std::back_inserter(judgement_.left_out));
+    if (!removed_.empty())
+      excuse(Gap::stalled_clients, "The judge has killed " + clients::name_list(removed_) +
+                                       ", which a loss had kept busy for more than a minute.");
+    for (const auto& [gap, sentence] : ending_.excused()) excuse(gap, sentence);
+    std::ranges::copy(findings_.omissions(), std::back_inserter(judgement_.left_out));
+    std::set<std::string> deleted;
+    for (const clients::History::Write& write : history_.writes) {
+      if (witness_.known().deleted.contains(write.place.first)) deleted.insert(write.place.first);
+    }
+    if (!deleted.empty())
+      leave_out(Gap::changed_topic, "What clients read of " + clients::name_list(deleted) +
+                                        " is not compared with a final log, because of a deletion.");
+    if (has_only_failed_sends(history_))
+      leave_out(Gap::no_send, "Every send has failed, so nothing was shown about writes.");
+    judgement_.has_excused =
+        judgement_.has_excused || findings_.has_excused() || has_loss_hidden_an_anomaly();
+  }
+
+  bool has_loss_hidden_an_anomaly() {
+    if (audit_.committed.empty() || !ending_.has_lost_committed_records()) return false;
     clients::Audit audit = audit_;
     audit.losses.clear();
-    return !anomalies_in(history, audit).empty();
+    return !examine(history_, audit).anomalies().empty();
   }
 
   bool serves_without(Minority down) {
@@ -120,11 +129,10 @@ class Judge {
     });
     const std::int32_t quorum = cluster_.options().ack_quorum;
     if (!down.bookies.empty() &&
-        (intact + wiped_bookies(cluster_) >= quorum ||
+        (intact + check::wiped_bookies(cluster_) >= quorum ||
          cluster_.options().bookies - std::ssize(down.bookies) < cluster_.options().write_quorum)) {
-      judgement_.left_out.emplace_back(
-          "No bookie stays down, because the others lack a write quorum or may lack an entry.");
-      judgement_.gaps.insert(Gap::too_few_bookies);
+      leave_out(Gap::too_few_bookies,
+                "No bookie stays down, because the others lack a write quorum or may lack an entry.");
       down.bookies.clear();
     }
     heal(down);
@@ -134,13 +142,13 @@ class Judge {
         stage_, {down, options_.longest_delay_ns, "canary-" + std::to_string(history_.clients.size()),
                  [&] { return ending_.start_brokers(down); },
                  [this] { return ending_.has_lost_committed_records(); }});
-    judgement_.left_out.insert(judgement_.left_out.end(), verdict.left_out.begin(), verdict.left_out.end());
-    if (!verdict.left_out.empty()) judgement_.gaps.insert(Gap::too_few_replicas);
+    for (const std::string& sentence : verdict.left_out) leave_out(Gap::too_few_replicas, sentence);
     if (!verdict.stage.empty()) stuck(verdict.stage, verdict.problem);
     return verdict.stage.empty();
   }
-  void check() {
-    if (options_.keep_down && !serves_without(*options_.keep_down)) return;
+  // Lets everybody finish first. Returns false if something is stuck.
+  bool read_final_logs() {
+    if (options_.keep_down && !serves_without(*options_.keep_down)) return false;
     heal(Minority());
     const TimeNs healed_ns = cluster_.kernel().now();
     const auto are_done = [this, healed_ns] {
@@ -155,32 +163,19 @@ class Judge {
     if (!ending_.wait(are_done)) return stuck("client", "not every client is done");
     if (!ending_.wait(is_stable)) return stuck("partition", "not every partition is well again");
     ending_.note_ends();
+    audit_.deleted.insert(witness_.known().deleted.begin(), witness_.known().deleted.end());
+    audit_.metadata = witness_.known().metadata;
     // The commits with which the groups are drained would hide what they had.
     if (options_.ends_run) fetch_offsets();
     if (options_.subscribes) subscribe();
     for (const WorkloadCheck& workload : workload_checks()) {
       if (!workload.drain(ending_)) return stuck(workload.subject, workload.stuck);
     }
-    note_cleaners(cluster_, history_.last, audit_);
     read_all(kAllReader, "read_uncommitted", audit_.all);
     read_all(kCommittedReader, "read_committed", audit_.committed);
-    if (!problem_.empty()) return stuck("reader", problem_);
-    audit_.duration_ms = to_ms(cluster_.kernel().now() - cluster_.kernel().epoch());
-    for (const WorkloadCheck& workload : workload_checks()) {
-      if (workload.complete_audit != nullptr) workload.complete_audit(ending_);
-    }
-    note_losses(cluster_, audit_);
-    witness_.look_at_the_end(cluster_);
-    audit_.present_since = witness_.known().present_since;
-    witness_.settings().complete(cluster_, audit_);
-    if (options_.wants_exactly_once) judgement_.anomalies = check_exactly_once(history_, audit_);
-    if (!judgement_.anomalies.empty()) return;
-    if (!is_sound(history_)) {
-      look_for_zombies();
-    } else if (hanging_) {
-      report_zombie(*hanging_, {});
-    }
+    return problem_.empty() || stuck("reader", problem_);
   }
+
   // Each replica applies retention by itself, so a share group may have skipped records that the present
   // leader still has. Returns nothing if there are none.
   std::optional<clients::History> without_trimmed_records(const clients::History& history) const {
@@ -201,96 +196,44 @@ class Judge {
     std::erase_if(kept.reads, is_trimmed);
     return kept;
   }
-  std::vector<clients::Anomaly> anomalies_in(const clients::History& history, const clients::Audit& audit) {
-    std::vector<clients::Anomaly> found = clients::check_history(history, audit);
-    const std::optional<clients::History> kept = without_trimmed_records(history);
-    for (const WorkloadCheck& workload : workload_checks()) {
-      if (workload.find_anomalies == nullptr) continue;
-      for (clients::Anomaly& anomaly : workload.find_anomalies(kept ? *kept : history, audit))
-        found.push_back(std::move(anomaly));
+  std::vector<clients::Excuse> excuses() const {
+    constexpr clients::AnomalyKinds kOfModels(
+        AnomalyKind::offset, AnomalyKind::reprocessed, AnomalyKind::unprocessed, AnomalyKind::position,
+        AnomalyKind::response, AnomalyKind::schema, AnomalyKind::unfenced, AnomalyKind::unapplied);
+    std::vector<clients::Excuse> all = witness_.excuses();
+    for (clients::Excuse& one : all) {
+      if (one.gap == Gap::waived && !options_.excuses_own_doing) one.kinds = one.kinds & kOfModels;
     }
-    if (audit.strangers) return found;
-    for (const auto model :
-         {check_records, check_offsets, check_positions, check_responses, check_listings}) {
-      if (std::optional<clients::Anomaly> anomaly = model(history, audit))
-        found.push_back(*std::move(anomaly));
-    }
-    if (auto anomaly = check_schemas(history, audit, unjudged_schemas_)) found.push_back(*std::move(anomaly));
-    return found;
-  }
-  Judgement examine(const clients::History& history, const clients::Audit& audit) {
-    Judgement found;
-    found.anomalies = anomalies_in(history, audit);
-    // Real clients may delete records or change configs without a step.
-    if (!audit.strangers) {
-      for (auto& lost : {witness_.retention().check(history, audit), find_unpermitted_election()}) {
-        if (lost) found.anomalies.push_back(*lost);
-      }
-    }
-    found.of_storage = cluster_.options().replicated
-                           ? check_disks(cluster_, history, audit, ending_.ends())
-                           : check_storage(cluster_, history, audit, ending_.ends());
-    return found;
-  }
-  bool is_sound(const clients::History& history) {
-    const Judgement found = examine(history, audit_);
-    judgement_.anomalies.clear();
-    for (const clients::Anomaly& anomaly : found.anomalies) {
-      if (auto left = unwaived(history, anomaly, false)) judgement_.anomalies.push_back(*std::move(left));
-    }
-    judgement_.of_storage = found.of_storage ? unwaived(history, *found.of_storage, true) : std::nullopt;
-    return judgement_.anomalies.empty() && !judgement_.of_storage;
-  }
-  std::vector<Waiver> waivers_for(const clients::Anomaly& anomaly) const {
-    constexpr std::array kOfModels = {"offset",   "reprocessed", "unprocessed",
-                                      "position", "response",    "schema"};
-    if (!options_.waivers && std::ranges::count(kOfModels, anomaly.kind) == 0) return {};
-    if (options_.wants_exactly_once && breaks_exactly_once(anomaly)) return {};
-    std::vector<Waiver> all = witness_.forgeries().waivers();
-    std::ranges::copy(waivers_for_requests(history_), back_inserter(all));
-    if (options_.waivers) std::ranges::copy(*options_.waivers, back_inserter(all));
-    std::erase_if(all, [&anomaly](const Waiver& one) { return !one.covers(anomaly.kind); });
     return all;
   }
-  // Each check reports only its first anomaly, so the topics without a waiver are examined once more.
-  std::optional<clients::Anomaly> unwaived(const clients::History& history, const clients::Anomaly& anomaly,
-                                           bool is_of_storage) {
-    const std::vector<Waiver> waivers = waivers_for(anomaly);
-    if (waivers.empty()) return anomaly;
-    if (std::ranges::count(waivers, "", &Waiver::topic) == 0) {
-      const Judgement rest = examine(history, audit_without(waivers));
-      const auto same = std::ranges::find(rest.anomalies, anomaly.kind, &clients::Anomaly::kind);
-      if (same != rest.anomalies.end()) return *same;
-      if (is_of_storage && rest.of_storage && rest.of_storage->kind == anomaly.kind) return rest.of_storage;
-    }
-    judgement_.notes.insert(absl::StrCat("A run has passed despite ", is_of_storage ? "storage." : "history.",
-                                         anomaly.kind, ", because ", waivers.front().reason, "."));
-    return std::nullopt;
+
+  clients::Findings examine(const clients::History& history, const clients::Audit& audit) const {
+    clients::Findings findings(history_, excuses());
+    clients::check_history(history, audit, findings);
+    const std::optional<clients::History> kept = without_trimmed_records(history);
+    clients::check_share_groups(kept ? *kept : history, audit, findings);
+    for (const auto model : {check_records, check_offsets, check_positions, check_responses, check_listings,
+                             check_schema_ids, check_schemas, check_fencing})
+      model(history, audit, findings);
+    witness_.check_removals(history, audit, findings);
+    check_changes(history, audit, findings);
+    witness_.appends().check_retries(audit, options_.wants_exactly_once, findings);
+    return findings;
   }
-  clients::Audit audit_without(const std::vector<Waiver>& waivers) const {
-    clients::Audit audit = audit_;
-    for (const auto& end : ending_.ends()) {
-      const std::string& topic = end.first.first;
-      if (std::ranges::none_of(waivers, [&](const Waiver& one) { return topic_matches(one.topic, topic); }))
-        continue;
-      audit.deleted.insert(topic);
-      audit.present_since.erase(topic);
+
+  bool is_sound(const clients::History& history) {
+    findings_ = examine(history, audit_);
+    if (!audit_.committed.empty()) {
+      cluster_.options().replicated ? check_disks(cluster_, history, audit_, ending_.ends(), findings_)
+                                    : check_storage(cluster_, history, audit_, ending_.ends(), findings_);
     }
-    return audit;
+    const std::vector<clients::Anomaly>& all = findings_.anomalies();
+    const auto of_storage = std::ranges::find_if(all, clients::is_of_storage, &clients::Anomaly::kind);
+    judgement_.anomalies.assign(all.begin(), of_storage);
+    judgement_.of_storage = of_storage == all.end() ? std::nullopt : std::optional(*of_storage);
+    return all.empty();
   }
-  // The controller's own word that an election was unclean excuses nothing.
-  std::optional<clients::Anomaly> find_unpermitted_election() const {
-    if (cluster_.replication() == nullptr) return std::nullopt;
-    for (const broker::replicated::Loss& loss : cluster_.replication()->oracle().losses()) {
-      if (loss.cause != broker::replicated::LossCause::unclean_election ||
-          witness_.permits_unclean_election(loss.topic))
-        continue;
-      return clients::Anomaly{"lost", loss.topic + "-" + std::to_string(loss.partition) +
-                                          " has lost committed records in an unclean election that no config "
-                                          "and no step permits."};
-    }
-    return std::nullopt;
-  }
+
   // What a returned zombie does not explain comes first, so that Kafka's defect hides no other.
   void look_for_zombies() {
     const std::vector<clients::Anomaly> all = judgement_.anomalies;
@@ -300,18 +243,17 @@ class Judge {
     if (zombie) report_zombie(*zombie, all);
   }
   void report_zombie(const clients::Anomaly& zombie, const std::vector<clients::Anomaly>& explained) {
-    if (options_.allows_zombie) {
-      judgement_.gaps.insert(Gap::zombie);
-      return judgement_.left_out.push_back(zombie.what);
-    }
+    if (options_.allows_zombie) return excuse(Gap::zombie, zombie.what);
     judgement_.anomalies = explained;
     judgement_.anomalies.insert(judgement_.anomalies.begin(), zombie);
   }
-  void stuck(const std::string& who, const std::string& what) {
-    if (cluster_.kernel().finding()) return;
+  // Returns false.
+  bool stuck(const std::string& who, const std::string& what) {
+    if (cluster_.kernel().finding()) return false;
     judgement_.check = "liveness." + who;
     judgement_.stuck =
         what + ": " + (ending_.awaited().empty() ? "" : ending_.awaited() + "; ") + waiting_report(cluster_);
+    return false;
   }
 
   void heal(const Minority& except) {
@@ -370,7 +312,7 @@ class Judge {
   void free_transactions(TimeNs healed_ns) {
     if (cluster_.kernel().now() - healed_ns <= kMinute_ns) return;
     if (!std::exchange(has_sought_blocked_ids_, true)) unblock_transactional_ids();
-    for (const HangingTransaction& hanging : witness_.deposed().find_hanging()) {
+    for (const check::HangingTransaction& hanging : witness_.deposed().find_hanging()) {
       // The marker could otherwise end the producer's next transaction.
       if (!has_busy_producer(hanging.cause.transactional_id)) abort_hanging(hanging);
     }
@@ -392,9 +334,8 @@ class Judge {
                             {"partition", partition},
                             {"reopen", true}});
     }
-    judgement_.gaps.insert(Gap::blocked_id);
-    judgement_.left_out.push_back("The judge has moved the coordinator of " + clients::name_list(blocked) +
-                                  ", which transaction.version 0 had blocked.");
+    excuse(Gap::blocked_id, "The judge has moved the coordinator of " + clients::name_list(blocked) +
+                                ", which transaction.version 0 had blocked.");
   }
   bool has_busy_producer(const std::string& transactional_id) const {
     const std::vector<std::string> busy = busy_clients();
@@ -403,7 +344,7 @@ class Judge {
     });
   }
   // Sends what `kafka-transactions abort` sends.
-  void abort_hanging(const HangingTransaction& hanging) {
+  void abort_hanging(const check::HangingTransaction& hanging) {
     const auto& [topic, partition] = hanging.place;
     const std::string body =
         absl::StrCat(R"({"markers":[{"producerId":)", hanging.cause.producer_id, R"(,"producerEpoch":)",
@@ -411,8 +352,9 @@ class Judge {
                      R"(,"transactionResult":false,"topics":[{"name":")", topic, R"(","partitionIndexes":[)",
                      partition, "]}]}]}");
     if (!hanging_) {
-      hanging_ = {"zombie", absl::StrCat(clients::describe(hanging.cause), " The transaction hung in ", topic,
-                                         "-", partition, " until the judge aborted it.")};
+      hanging_ = {AnomalyKind::zombie,
+                  absl::StrCat(clients::describe(hanging.cause), " The transaction hung in ", topic, "-",
+                               partition, " until the judge aborted it.")};
       stage_.execute(object{{"do", "add_client"}, {"name", kOperator}, {"kafka_admin", object{}}});
     }
     if (std::ranges::count(busy_clients(), kOperator) > 0) return;
@@ -462,10 +404,16 @@ class Judge {
     }
     if (!groups.empty()) ending_.wait([this] { return busy(); });
   }
+  // A policy could hold the subscription back, and so could a message that only a real client can read.
   void subscribe() {
     std::set<std::string> topics;
+    for (const clients::History::Write& write : history_.writes) {
+      if (!clients::is_tests_own(history_.clients[write.client])) topics.insert(write.place.first);
+    }
     for (const auto& [place, end] : ending_.ends()) {
-      if (end == 0 || !topics.insert(place.first).second) continue;
+      if (end == 0 || witness_.settings().has_changed_policies(place.first) ||
+          !topics.insert(place.first).second)
+        continue;
       stage_.execute(
           object{{"do", "add_client"},
                  {"name", "subscriber of " + place.first},
@@ -516,7 +464,7 @@ class Judge {
   }
 
   Ending ending_;
-  Witness& witness_;
+  check::Witness& witness_;
   Stage& stage_;
   cluster::Cluster& cluster_;
   const clients::History& history_;
@@ -525,7 +473,7 @@ class Judge {
   Judgement judgement_;
   std::string problem_;
   std::set<std::string> removed_;
-  std::set<std::string> unjudged_schemas_;
+  clients::Findings findings_{history_};
   bool has_sought_blocked_ids_ = false;
   std::optional<clients::Anomaly> hanging_;  // It names the first transaction that the judge had to abort.
 };
@@ -545,7 +493,7 @@ std::string partition_obstacle(cluster::Cluster& cluster, const std::string& top
              : absl::StrCat(name, " has the LSO ", view->lso, " below its HW ", view->hw);
 }
 
-Judgement judge(Stage& stage, const clients::History& history, Witness& witness,
+Judgement judge(Stage& stage, const clients::History& history, check::Witness& witness,
                 const JudgeOptions& options) {
   return Judge(stage, history, witness, options).run();
 }

@@ -7,25 +7,23 @@
 #include <string>
 #include <vector>
 
+#include "harness/check/history/gaps.h"
 #include "harness/check/history/history_check.h"
-#include "harness/check/judge/gaps.h"
 #include "harness/check/judge/minority.h"
 #include "harness/check/judge/stage.h"
-#include "harness/check/judge/witness.h"
+#include "harness/check/witness/witness.h"
 
 namespace wt::harness::scenario {
+
+using clients::Gap;
 
 struct Judgement {
   std::string check;  // what did not come to its end, such as "liveness.group"
   std::string stuck;  // who still waits for whom; empty: all is done
   std::vector<clients::Anomaly> anomalies;
   std::optional<clients::Anomaly> of_storage;  // log_model.h
-  std::vector<std::string>
-      left_out;  // Each sentence names something that a permitted loss kept from a check.
-  std::set<std::string>
-      notes;  // Sentences on waived anomalies and unjudged schemas. `left_out` has them too.
-  std::set<Gap> gaps;
-  bool has_excused = false;  // One of the gaps has hidden an anomaly or a stall.
+  std::vector<clients::Omission> left_out;     // Everything that was excused or not judged.
+  bool has_excused = false;                    // One of them has hidden an anomaly or a stall.
 };
 
 struct JudgeOptions {
@@ -36,9 +34,10 @@ struct JudgeOptions {
   bool ends_run = false;              // No step follows, whose timing further reads could change.
   bool subscribes = false;            // Whether a new Pulsar subscription reads each topic that has records.
   bool wants_exactly_once = false;    // No setting and no fault excuses a loss, a duplicate or another order.
-  // With a value, these waivers and those of the run apply to every check. Otherwise the run's apply only to
-  // models.h, because a scenario may forge a response in order to show what its clients then suffer.
-  std::optional<std::vector<Waiver>> waivers;
+  // A scenario may forge a response, send a raw request or do damage in order to show what its clients then
+  // suffer. Without this flag, such an event excuses only the anomalies of models.h.
+  bool excuses_own_doing = false;
+  bool can_read = true;  // Whether the judge's clients can log in.
 };
 
 // Says why a partition does not serve all of its records to committed readers, or returns nothing.
@@ -47,6 +46,7 @@ std::string partition_obstacle(cluster::Cluster& cluster, const std::string& top
 
 // Lets time pass, at most `patience_ns` for each thing that it waits for. `history` is that of the clients
 // inside the simulation; the witness has what else is known of the run.
-Judgement judge(Stage& stage, const clients::History& history, Witness& witness, const JudgeOptions& options);
+Judgement judge(Stage& stage, const clients::History& history, check::Witness& witness,
+                const JudgeOptions& options);
 
 }  // namespace wt::harness::scenario

@@ -26,13 +26,12 @@ class ListingModel {
   ListingModel(const History& history, const clients::Audit& audit)
       : history_(history), audit_(audit), effects_(clients::effects_of_losses(history, audit)) {}
 
-  // Returns what is wrong with the response, or nothing.
-  std::string check(const History::Exchange& exchange) {
+  void check(const History::Exchange& exchange, clients::Findings& findings) {
     if (exchange.api == "ListGroups") check_groups(parsed(exchange.request), parsed(exchange.response));
     if (exchange.api == "DescribeLogDirs") check_folders(parsed(exchange.response));
     if (exchange.api == "DescribeTopicPartitions") check_replicas(parsed(exchange.response));
     if (exchange.api == "DescribeShareGroupOffsets") check_starts(parsed(exchange.response), exchange.ended);
-    return problem_;
+    report_response(exchange, std::exchange(scope_, {}), std::exchange(problem_, ""), findings);
   }
 
  private:
@@ -100,13 +99,14 @@ class ListingModel {
       const std::string id = text_at(group, "groupId");
       each_partition(group, [&](const History::Place& place, const value& told) {
         const std::int64_t start = number_at(told, "startOffset");
-        if (start < 0 || text_at(told, "errorCode") != "NONE" || audit_.may_be_cleared ||
+        if (start < 0 || text_at(told, "errorCode") != "NONE" || audit_.first_reset < ended ||
             audit_.deleted.contains(place.first) || !effects_.is_intact(place) ||
             effects_.share_groups.contains(id))
           return;
-        if (!may_start_at(id, place, start, ended))
-          problem_ =
-              absl::StrCat("nothing has moved '", id, "' to offset ", start, " of ", partition_text(place));
+        if (may_start_at(id, place, start, ended)) return;
+        scope_ = {.place = place, .group = id};
+        problem_ =
+            absl::StrCat("nothing has moved '", id, "' to offset ", start, " of ", partition_text(place));
       });
     }
   }
@@ -132,7 +132,8 @@ class ListingModel {
     const auto is_member = [&id](const History::Client& one) { return one.share && one.share->group == id; };
     if (std::ranges::none_of(history_.clients, is_member)) return is_requested || !is_changed;
     const auto group = audit_.share_groups.find(id);
-    if (is_changed || group == audit_.share_groups.end()) return true;
+    if (is_changed || audit_.first_reset != clients::kEndOfRun || group == audit_.share_groups.end())
+      return true;
     const auto last = group->second.start_offsets.find(place);
     return last == group->second.start_offsets.end() || start <= last->second;
   }
@@ -142,17 +143,14 @@ class ListingModel {
   const clients::LossEffects effects_;
   std::map<std::pair<History::Place, std::int64_t>, std::int64_t> leaders_;  // By partition and leader epoch.
   std::string problem_;
+  clients::Scope scope_;
 };
 
 }  // namespace
 
-std::optional<clients::Anomaly> check_listings(const History& history, const clients::Audit& audit) {
+void check_listings(const History& history, const clients::Audit& audit, clients::Findings& findings) {
   ListingModel model(history, audit);
-  for (const History::Exchange& exchange : history.exchanges) {
-    if (const std::string problem = model.check(exchange); !problem.empty())
-      return wrong_response(exchange, problem);
-  }
-  return std::nullopt;
+  for (const History::Exchange& exchange : history.exchanges) model.check(exchange, findings);
 }
 
 }  // namespace wt::harness::scenario

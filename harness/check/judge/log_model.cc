@@ -12,11 +12,12 @@
 namespace wt::harness::scenario {
 namespace {
 
-using clients::Anomaly;
+using clients::AnomalyKind;
 using clients::History;
 
 struct StoredRecord {
   std::uint64_t value_hash = 0;
+  std::int32_t leader_epoch = -1;
   bool committed = false;
   // By the readers of the whole log.
   bool read_with_all = false;
@@ -40,8 +41,8 @@ class LogWalk {
   LogWalk(cluster::Cluster& cluster, ModelledLog& log) : cluster_(cluster), log_(log) {}
 
   // What is wrong; empty: nothing.
-  std::string run(const stream::PartitionKey& partition) {
-    if (cluster_.options().replicated) return take_disk(partition);
+  std::string run(const stream::PartitionKey& partition, const controller::TopicState& topic) {
+    if (cluster_.options().replicated) return take_disk(topic, partition.partition);
     const std::string& cluster_id = cluster_.options().cluster_id;
     const auto binding = stream::decode_binding(value_of(stream::binding_key(cluster_id, partition)).text());
     if (!binding.ok()) return "it has no stream";
@@ -69,8 +70,8 @@ class LogWalk {
   }
 
  private:
-  std::string take_disk(const stream::PartitionKey& partition) {
-    const std::optional<LeaderLog> stored = read_leader_log(cluster_, partition.topic, partition.partition);
+  std::string take_disk(const controller::TopicState& topic, std::int32_t partition) {
+    const std::optional<LeaderLog> stored = read_leader_log(cluster_, topic, partition);
     if (!stored) return "its leader's disk does not have it";
     log_.start = stored->start;
     log_.end = stored->end;
@@ -136,6 +137,7 @@ class LogWalk {
         const auto value = record.value.value_or(std::span<const std::uint8_t>());
         StoredRecord& stored = log_.records[offset];
         stored.value_hash = hash_text({reinterpret_cast<const char*>(value.data()), value.size()});
+        stored.leader_epoch = header->partition_leader_epoch;
         stored.committed = kept_by_pulsar && (!header->transactional() || !header->has_producer_id() ||
                                               commits_[header->producer_id]);
       }
@@ -164,32 +166,34 @@ ModelledLog* log_with(StoredLogs& logs, const History::Place& place, std::int64_
   return log == logs.end() || offset < log->second.start ? nullptr : &log->second;
 }
 
-std::optional<Anomaly> check_writes(StoredLogs& logs, const History& history) {
+void check_writes(StoredLogs& logs, const History& history, clients::Findings& findings) {
   for (const History::Write& write : history.writes) {
     ModelledLog* const log = log_with(logs, write.place, write.offset);
     if (write.fate != clients::Fate::done || log == nullptr ||
         log->find(write.offset, write.value) != nullptr)
       continue;
-    return Anomaly{"misplaced", history.clients[write.client].name + " was told that its record is" +
-                                    at_offset(write.place, write.offset) + "; it is not stored there"};
+    findings.add(AnomalyKind::misplaced, {.place = write.place, .client = write.client},
+                 history.clients[write.client].name + " was told that its record is" +
+                     at_offset(write.place, write.offset) + "; it is not stored there");
   }
-  return std::nullopt;
 }
 
-std::optional<Anomaly> check_reads(StoredLogs& logs, const History& history, const clients::Audit& audit) {
+void check_reads(StoredLogs& logs, const History& history, const clients::Audit& audit,
+                 clients::Findings& findings) {
   for (const History::Read& read : history.reads) {
     ModelledLog* const log = log_with(logs, read.place, read.offset);
     if (log == nullptr) continue;
     const History::Client& client = history.clients[read.client];
     StoredRecord* const stored = log->find(read.offset, read.value);
     if (stored == nullptr || (client.read_committed && !stored->committed)) {
-      return Anomaly{"misread", client.name + " got a record" + at_offset(read.place, read.offset) +
-                                    " that is not " + (stored == nullptr ? "stored there" : "committed")};
+      findings.add(AnomalyKind::misread, {read.place},
+                   client.name + " got a record" + at_offset(read.place, read.offset) + " that is not " +
+                       (stored == nullptr ? "stored there" : "committed"));
+      continue;
     }
     stored->read_with_all |= client.name == audit.all;
     stored->read_with_committed |= client.name == audit.committed;
   }
-  return std::nullopt;
 }
 
 }  // namespace
@@ -209,7 +213,7 @@ bool add_stored_records(cluster::Cluster& cluster, const controller::TopicState&
   for (key.partition = 0; key.partition < topic.partition_count(); ++key.partition) {
     ModelledLog log;
     const bool has_source = !cluster.options().replicated || topic.partition(key.partition)->leader >= 0;
-    if (!has_source || !LogWalk(cluster, log).run(key).empty()) {
+    if (!has_source || !LogWalk(cluster, log).run(key, topic).empty()) {
       if (written.contains(key.partition)) return false;
       continue;
     }
@@ -217,15 +221,15 @@ bool add_stored_records(cluster::Cluster& cluster, const controller::TopicState&
     if (log.start > 0) audit.log_starts[place] = log.start;
     for (const auto& [offset, stored] : log.records) {
       if (const auto value = values.find(stored.value_hash); value != values.end())
-        history.reads.push_back({reader, 0, place, offset, std::string(value->second), ++history.last});
+        history.reads.push_back({reader, 0, place, offset, std::string(value->second), ++history.last,
+                                 std::nullopt, -1, stored.leader_epoch});
     }
   }
   return true;
 }
 
-std::optional<Anomaly> check_storage(cluster::Cluster& cluster, const History& history,
-                                     const clients::Audit& audit,
-                                     const std::map<History::Place, std::int64_t>& ends) {
+void check_storage(cluster::Cluster& cluster, const History& history, const clients::Audit& audit,
+                   const std::map<History::Place, std::int64_t>& ends, clients::Findings& findings) {
   StoredLogs logs;
   const controller::ImagePtr image = cluster.image();
   for (const auto& [place, end] : ends) {
@@ -235,21 +239,23 @@ std::optional<Anomaly> check_storage(cluster::Cluster& cluster, const History& h
     key.topic = topic->topic_id;
     key.partition = place.second;
     ModelledLog& log = logs[place];
-    std::string damage = LogWalk(cluster, log).run(key);
+    std::string damage = LogWalk(cluster, log).run(key, *topic);
     if (damage.empty() && log.end < end) damage = "it ends before its leader's high watermark";
-    if (!damage.empty()) return Anomaly{"damaged", name_of(place) + " in the storage: " + damage};
+    if (damage.empty()) continue;
+    findings.add(AnomalyKind::damaged, {place}, name_of(place) + " in the storage: " + damage);
+    logs.erase(place);
   }
-  if (auto anomaly = check_writes(logs, history)) return anomaly;
-  if (auto anomaly = check_reads(logs, history, audit)) return anomaly;
+  check_writes(logs, history, findings);
+  check_reads(logs, history, audit, findings);
   for (const auto& [place, log] : logs) {
     const std::int64_t end = ends.at(place);
     for (const auto& [offset, stored] : log.records) {
       if (offset >= end || (stored.read_with_all && stored.read_with_committed == stored.committed)) continue;
-      return Anomaly{"withheld", (stored.read_with_all ? audit.committed : audit.all) +
-                                     " did not get the record that is stored" + at_offset(place, offset)};
+      findings.add(AnomalyKind::withheld, {place},
+                   (stored.read_with_all ? audit.committed : audit.all) +
+                       " did not get the record that is stored" + at_offset(place, offset));
     }
   }
-  return std::nullopt;
 }
 
 }  // namespace wt::harness::scenario

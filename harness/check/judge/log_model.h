@@ -3,11 +3,6 @@
 // check_history() holds clients against each other, so a cluster that tells all of them the same untruth gets
 // past it. This one holds them against what is stored.
 //
-//   damaged     from the head, the chain of commits and their objects do not cover the log without a gap
-//   misplaced   a producer was told an offset at which something else is stored
-//   misread     a reader got at an offset what is not stored there, or what is not committed
-//   withheld    a reader of the whole log did not get a record
-//
 // What was trimmed or compacted is left to the other judge.
 #pragma once
 
@@ -20,9 +15,8 @@ namespace wt::harness::scenario {
 
 // `ends`: of the logs at a moment when no transaction was open, before the readers of `audit` began. Leaves
 // no mark in the run.
-std::optional<clients::Anomaly> check_storage(cluster::Cluster& cluster, const clients::History& history,
-                                              const clients::Audit& audit,
-                                              const std::map<clients::History::Place, std::int64_t>& ends);
+void check_storage(cluster::Cluster& cluster, const clients::History& history, const clients::Audit& audit,
+                   const std::map<clients::History::Place, std::int64_t>& ends, clients::Findings& findings);
 
 // Adds to the history of one topic a reader of all records, who has seen those of its writes that are stored
 // now. Returns false if a log with an acknowledged record cannot be read.

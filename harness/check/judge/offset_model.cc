@@ -4,15 +4,13 @@
 #include <map>
 #include <set>
 
-#include "absl/strings/match.h"
 #include "harness/check/judge/final_logs.h"
 #include "harness/check/judge/models.h"
-#include "sim/cluster/json_fields.h"
 
 namespace wt::harness::scenario {
 namespace {
 
-using clients::Anomaly;
+using clients::AnomalyKind;
 using clients::Fate;
 using clients::History;
 
@@ -25,10 +23,10 @@ struct OffsetRegister {
 
 class OffsetModel {
  public:
-  OffsetModel(const History& history, const clients::Audit& audit)
-      : history_(history), audit_(audit), logs_(history, audit) {}
+  OffsetModel(const History& history, const clients::Audit& audit, clients::Findings& findings)
+      : history_(history), audit_(audit), logs_(history, audit), findings_(findings) {}
 
-  std::optional<Anomaly> run() {
+  void run() {
     std::map<std::pair<std::string, History::Place>, OffsetRegister> all;
     for (const History::OffsetWrite& write : history_.offset_writes)
       all[{write.group, write.commit.place}].writes.push_back(&write);
@@ -40,33 +38,32 @@ class OffsetModel {
                                                                                         &write);
     }
     for (const auto& [key, one] : all) {
-      if (audit_.deleted.contains(key.second.first) || logs_.effects().groups.contains(key.first)) continue;
-      if (auto anomaly = check(key.first, key.second, one)) return anomaly;
+      if (logs_.effects().groups.contains(key.first)) continue;
+      check(key.first, key.second, one);
     }
-    return std::nullopt;
   }
 
  private:
-  std::optional<Anomaly> check(const std::string& group, const History::Place& place,
-                               const OffsetRegister& one) {
-    bool is_exact = logs_.is_intact(place) && !may_be_deleted(group);
+  void check(const std::string& group, const History::Place& place, const OffsetRegister& one) {
+    bool is_exact = logs_.is_intact(place) && !may_be_deleted(group, place, clients::kEndOfRun);
     for (const History::OffsetRead* const read : one.reads) {
-      if (may_be_cleared(*read)) {
+      if (may_be_cleared(*read) || audit_.is_deleted_at(place.first, read->ended)) {
         is_exact = false;
         continue;
       }
-      const auto complaint = [&](const std::string& why) {
-        return Anomaly{"offset", absl::StrCat("The group '", group, "' has the offset ", read->offset, " in ",
-                                              partition_text(place), why)};
+      const auto complain = [&](const std::string& why) {
+        findings_.add(AnomalyKind::offset, {place, read->ended, group},
+                      absl::StrCat("The group '", group, "' has the offset ", read->offset, " in ",
+                                   partition_text(place), why));
       };
       const auto explains = [&](const History::OffsetWrite* write) { return may_have_set(*write, *read); };
       if (read->offset >= 0 && std::ranges::none_of(one.writes, explains))
-        return complaint(", which no commit and no committed transaction has set.");
+        return complain(", which no commit and no committed transaction has set.");
       const History::Commit* const newer = find_newer(one, *read);
       if (newer == nullptr) continue;
       if (read->is_fresh)
-        return complaint(absl::StrCat(" after '", history_.clients[newer->client].name, "' has committed ",
-                                      newer->offset, "."));
+        return complain(absl::StrCat(" after '", history_.clients[newer->client].name, "' has committed ",
+                                     newer->offset, "."));
       // As in Kafka, a deposed coordinator has served an old offset.
       is_exact = false;
     }
@@ -78,23 +75,22 @@ class OffsetModel {
     };
     if (!is_exact || !std::ranges::all_of(one.writes, is_bound) ||
         std::ranges::any_of(history_.leaps, moves_it))
-      return std::nullopt;
-    return check_outputs(group, place, one);
+      return;
+    check_outputs(group, place, one);
   }
 
-  bool may_be_deleted(const std::string& group) const {
-    return audit_.offsets_expire ||
-           std::ranges::any_of(history_.exchanges, [&](const History::Exchange& one) {
-             return (one.api == "DeleteGroups" || one.api == "OffsetDelete") &&
-                    absl::StrContains(one.request, cluster::json::serialize(cluster::json::value(group)));
-           });
+  bool may_be_deleted(const std::string& group, const History::Place& place, History::Moment at) const {
+    const auto is_requested = [&](const History::Place& named) {
+      const auto first = audit_.offset_deletions.find({group, named});
+      return first != audit_.offset_deletions.end() && first->second < at;
+    };
+    return audit_.offsets_expire_from < at || is_requested(place) || is_requested({});
   }
-
   // A replica that has missed the clearing can lead with an earlier log start.
   bool may_be_cleared(const History::OffsetRead& read) const {
-    if (!audit_.may_be_cleared || read.offset < 0) return false;
+    if (read.ended < audit_.first_reset || read.offset < 0) return false;
     const auto start = audit_.log_starts.find(read.place);
-    return audit_.log_kind == clients::Audit::LogKind::replicated ||
+    return audit_.log_kind != clients::Audit::LogKind::shared ||
            (start != audit_.log_starts.end() && read.offset <= start->second);
   }
 
@@ -114,7 +110,7 @@ class OffsetModel {
 
   // Returns a commit that had replaced the offset before the read began, or null.
   const History::Commit* find_newer(const OffsetRegister& one, const History::OffsetRead& read) const {
-    if (read.offset < 0 && may_be_deleted(read.group)) return nullptr;
+    if (read.offset < 0 && may_be_deleted(read.group, read.place, read.ended)) return nullptr;
     History::Moment written = 0;
     for (const History::OffsetWrite* const write : one.writes) {
       if (!may_have_set(*write, read)) continue;
@@ -139,39 +135,40 @@ class OffsetModel {
     return may_be_removed ? Fate::unknown : Fate::refused;
   }
 
-  std::optional<Anomaly> check_outputs(const std::string& group, const History::Place& place,
-                                       const OffsetRegister& one) {
+  void check_outputs(const std::string& group, const History::Place& place, const OffsetRegister& one) {
     std::map<std::int64_t, const History::Write*> committed;
     std::set<std::int64_t> possible;
     for (const auto& [input, output] : one.outputs) {
       const Fate fate = fate_of(*output);
       if (fate != Fate::refused) possible.insert(input);
       if (fate != Fate::done || committed.emplace(input, output).second) continue;
-      return Anomaly{"reprocessed", absl::StrCat("The group '", group, "' has committed both '",
-                                                 committed[input]->value, "' and '", output->value,
-                                                 "' for offset ", input, " of ", partition_text(place), ".")};
+      findings_.add(
+          AnomalyKind::reprocessed, {place, clients::kEndOfRun, group},
+          absl::StrCat("The group '", group, "' has committed both '", committed[input]->value, "' and '",
+                       output->value, "' for offset ", input, " of ", partition_text(place), "."));
     }
     std::int64_t end = 0;
     for (const History::OffsetRead* const read : one.reads) end = std::max(end, read->offset);
     for (const auto& [offset, input] : logs_.committed(place)) {
       if (offset >= end || possible.contains(offset)) continue;
-      return Anomaly{"unprocessed", absl::StrCat("The group '", group, "' has committed offset ", end, " of ",
-                                                 partition_text(place), " without an output for '",
-                                                 input->value, "' at ", offset, ".")};
+      findings_.add(
+          AnomalyKind::unprocessed, {place, clients::kEndOfRun, group},
+          absl::StrCat("The group '", group, "' has committed offset ", end, " of ", partition_text(place),
+                       " without an output for '", input->value, "' at ", offset, "."));
     }
-    return std::nullopt;
   }
 
   const History& history_;
   const clients::Audit& audit_;
   FinalLogs logs_;
+  clients::Findings& findings_;
 };
 
 }  // namespace
 
-std::optional<Anomaly> check_offsets(const History& history, const clients::Audit& audit) {
-  if (history.offset_reads.empty()) return std::nullopt;
-  return OffsetModel(history, audit).run();
+void check_offsets(const History& history, const clients::Audit& audit, clients::Findings& findings) {
+  if (history.offset_reads.empty()) return;
+  OffsetModel(history, audit, findings).run();
 }
 
 }  // namespace wt::harness::scenario

@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/check/history/history_writes.h"
 #include "harness/check/judge/final_logs.h"
 #include "harness/check/judge/models.h"
 
 namespace wt::harness::scenario {
 namespace {
 
-using clients::Anomaly;
 using clients::History;
 
 std::string id_text(const History::MessageId& id) {
@@ -47,15 +47,19 @@ class PositionModel {
     // A time in the future means the end of the log.
     if (!is_wanted(*first) && (!seek.publish_time_ms || messages_.at(first->id)->seen < seek.begun))
       return has_got;
+    if (!keeps_all(first->seen) || !subscription_.from_start) return "";
     for (const auto& [id, message] : messages_) {
-      if (keeps_all() && subscription_.from_start && id < first->id && is_wanted(*message))
-        return has_got + " before " + id_text(id);
+      if (id < first->id && is_wanted(*message)) return has_got + " before " + id_text(id);
     }
     return "";
   }
 
+  // These return when a wrong position had shown.
+  History::Moment end_of(const History::Seek& seek) const { return first_after(seek)->seen; }
+  static History::Moment end_of(const History::LastMessageId&) { return clients::kEndOfRun; }
+
   std::string check(const History::LastMessageId& last) const {
-    if (!keeps_all()) return "";
+    if (!keeps_all(clients::kEndOfRun)) return "";
     const std::string was_told = "was told that " + id_text(last.id) + " is the last";
     for (const History::Delivery& one : history_.deliveries) {
       if (one.asked == last.attached && one.seen < last.begun && one.id > last.id)
@@ -68,9 +72,14 @@ class PositionModel {
   }
 
  private:
-  bool keeps_all() const {
-    return !subscription_.compacted && !audit_.compacted.contains(place_.first) &&
-           !audit_.log_starts.contains(place_);
+  // Whether Pulsar's consumers get every entry, which a loaded gap or a delayed message would prevent.
+  bool keeps_all(History::Moment at) const {
+    const auto is_irregular = [this](const History::Write& write) {
+      return write.place == place_ &&
+             (write.is_opaque || history_.clients[write.client].origin == History::Origin::load);
+    };
+    return std::ranges::none_of(history_.writes, is_irregular) && !subscription_.compacted &&
+           !audit_.compacted.contains(place_.first) && audit_.log_start_at(place_, at) == 0;
   }
 
   static bool shares(const History::Client& client, const History::Subscription& subscription) {
@@ -97,6 +106,7 @@ class PositionModel {
     const History::Write* first = nullptr;
     for (const History::Write& write : history_.writes) {
       if (write.place != place_) continue;
+      if (write.may_be_copied || !clients::is_tests_own(history_.clients[write.client])) return false;
       if (first == nullptr) first = &write;
       const bool has_own_time =
           history_.clients[write.client].publishes || history_.clients[first->client].publishes;
@@ -134,19 +144,18 @@ class PositionModel {
 
 }  // namespace
 
-std::optional<Anomaly> check_positions(const History& history, const clients::Audit& audit) {
-  const auto check_each = [&](const auto& all) -> std::optional<Anomaly> {
-    for (const auto& one : all) {
-      if (audit.deleted.contains(one.place.first)) continue;
-      const std::string problem = PositionModel(history, audit, one.client, one.place).check(one);
-      if (!problem.empty())
-        return Anomaly{"position", absl::StrCat("In ", partition_text(one.place), ", '",
-                                                history.clients[one.client].name, "' ", problem, ".")};
-    }
-    return std::nullopt;
+void check_positions(const History& history, const clients::Audit& audit, clients::Findings& findings) {
+  const auto check_one = [&](const auto& one) {
+    if (audit.deleted.contains(one.place.first)) return;
+    const PositionModel model(history, audit, one.client, one.place);
+    const std::string problem = model.check(one);
+    if (problem.empty()) return;
+    findings.add(clients::AnomalyKind::position, {one.place, model.end_of(one)},
+                 absl::StrCat("In ", partition_text(one.place), ", '", history.clients[one.client].name, "' ",
+                              problem, "."));
   };
-  std::optional<Anomaly> found = check_each(history.seeks);
-  return found ? found : check_each(history.last_message_ids);
+  std::ranges::for_each(history.seeks, check_one);
+  std::ranges::for_each(history.last_message_ids, check_one);
 }
 
 }  // namespace wt::harness::scenario

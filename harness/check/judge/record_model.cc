@@ -10,7 +10,6 @@
 namespace wt::harness::scenario {
 namespace {
 
-using clients::Anomaly;
 using clients::History;
 using Contents = History::Contents;
 using Headers = decltype(Contents::headers);
@@ -63,29 +62,20 @@ std::string contents_difference(const Contents& got, const Contents& due) {
 
 class RecordModel {
  public:
-  RecordModel(const History& history, const clients::Audit& audit) : history_(history), audit_(audit) {
-    for (const History::Write& write : history.writes) writes_[write.place].emplace(write.value, &write);
-  }
+  RecordModel(const History& history, const clients::Audit& audit) : history_(history), audit_(audit) {}
 
-  // Several writes may have one value, and then the record must equal one of them.
   template <class Seen>
-  std::optional<Anomaly> check(const std::vector<Seen>& all) {
+  void check(const std::vector<Seen>& all, clients::Findings& findings) const {
     for (const Seen& seen : all) {
-      if (!seen.contents || audit_.deleted.contains(seen.place.first)) continue;
-      std::string problem;
-      for (auto [at, end] = writes_[seen.place].equal_range(seen.value); at != end; ++at) {
-        const History::Write& write = *at->second;
-        const std::string found =
-            write.contents ? difference(seen, *seen.contents, write, *write.contents) : "";
-        if (found.empty() || problem.empty() || write.key == seen.contents->key) problem = found;
-        if (found.empty()) break;
-      }
+      if (!seen.contents || seen.send == 0 || audit_.is_deleted_at(seen.place.first, seen.seen)) continue;
+      const History::Write& write = history_.writes[seen.send - 1];
+      const std::string problem =
+          write.contents ? difference(seen, *seen.contents, write, *write.contents) : "";
       if (problem.empty()) continue;
-      return Anomaly{"altered",
-                     absl::StrCat("'", history_.clients[seen.client].name, "' has got '", seen.value, "' of ",
-                                  partition_text(seen.place), " with ", problem, ".")};
+      findings.add(clients::AnomalyKind::altered, {seen.place, seen.seen},
+                   absl::StrCat("'", history_.clients[seen.client].name, "' has got '", seen.value, "' of ",
+                                partition_text(seen.place), " with ", problem, "."));
     }
-    return std::nullopt;
   }
 
  private:
@@ -94,26 +84,29 @@ class RecordModel {
     if (history_.clients[write.client].publishes && due.timestamp_ms == 0)
       due.timestamp_ms = due.publish_time_ms;
     due.publish_time_ms = -1;
-    return with_append_time(read.place, got, std::move(due));
+    return with_append_time(read.place, read.seen, got, std::move(due));
   }
 
   std::string difference(const History::Delivery& delivery, Contents got, const History::Write& write,
                          Contents due) const {
     if (history_.clients[write.client].publishes) return contents_difference(got, due);
     const auto format = audit_.entry_formats.find(delivery.place.first);
-    if (format != audit_.entry_formats.end() && !fits(delivery.packing, format->second, write))
-      return "an entry that is not in the format '" + format->second + "'";
+    if (format != audit_.entry_formats.end() && delivery.seen < format->second.changed &&
+        !fits(delivery.packing, format->second.name, write))
+      return "an entry that is not in the format '" + format->second.name + "'";
     if (delivery.packing == History::Packing::single && delivery.key != due.key)
       return "the ordering key " + bytes_text(delivery.key) + " instead of " + bytes_text(due.key);
     if (delivery.packing != History::Packing::kafka_batch) {
       got.headers = sorted_properties(std::move(got.headers));
       due.headers = as_properties(due.headers);
     }
-    return with_append_time(delivery.place, got, std::move(due));
+    return with_append_time(delivery.place, delivery.seen, got, std::move(due));
   }
 
-  std::string with_append_time(const History::Place& place, const Contents& got, Contents due) const {
-    if (audit_.append_times.contains(place.first)) due.timestamp_ms = -1;
+  std::string with_append_time(const History::Place& place, History::Moment seen, const Contents& got,
+                               Contents due) const {
+    const auto since = audit_.append_times.find(place.first);
+    if (since != audit_.append_times.end() && since->second < seen) due.timestamp_ms = -1;
     return contents_difference(got, due);
   }
 
@@ -126,15 +119,14 @@ class RecordModel {
 
   const History& history_;
   const clients::Audit& audit_;
-  std::map<History::Place, std::multimap<std::string_view, const History::Write*>> writes_;
 };
 
 }  // namespace
 
-std::optional<Anomaly> check_records(const History& history, const clients::Audit& audit) {
-  RecordModel model(history, audit);
-  std::optional<Anomaly> found = model.check(history.reads);
-  return found ? found : model.check(history.deliveries);
+void check_records(const History& history, const clients::Audit& audit, clients::Findings& findings) {
+  const RecordModel model(history, audit);
+  model.check(history.reads, findings);
+  model.check(history.deliveries, findings);
 }
 
 }  // namespace wt::harness::scenario

@@ -24,8 +24,8 @@ void for_each_replica(const cluster::Cluster& cluster, const Visit& visit) {
     for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
       const controller::PartitionState& state = *topic.partition(number);
       for (const std::int32_t replica : state.replicas) {
-        visit(topic.name + "-" + std::to_string(number), state.in_isr(replica),
-              replication->log(state.leader, topic.topic_id, number),
+        visit(topic.name + "-" + std::to_string(number) + " on broker " + std::to_string(replica),
+              state.in_isr(replica), replication->log(state.leader, topic.topic_id, number),
               replication->log(replica, topic.topic_id, number));
       }
     }
@@ -46,14 +46,12 @@ bool have_same_entries(const StoredLog& one, const StoredLog& other) {
   return true;
 }
 
-std::optional<clients::Anomaly> compare_replicas(const cluster::Cluster& cluster) {
-  std::optional<clients::Anomaly> found;
-  for_each_replica(cluster, [&found](const std::string& name, bool, const StoredLog* led,
-                                     const StoredLog* log) {
-    if (!found && led != nullptr && log != nullptr && !have_same_entries(*led, *log))
-      found = clients::Anomaly{"diverged", "two replicas of " + name + " have different committed records"};
+void compare_replicas(const cluster::Cluster& cluster, clients::Findings& findings) {
+  for_each_replica(cluster, [&findings](const std::string& name, bool, const StoredLog* led,
+                                        const StoredLog* log) {
+    if (led != nullptr && log != nullptr && !have_same_entries(*led, *log))
+      findings.add(clients::AnomalyKind::diverged, {}, name + " has other committed records than its leader");
   });
-  return found;
 }
 
 }  // namespace
@@ -92,10 +90,10 @@ void note_losses(const cluster::Cluster& cluster, clients::Audit& audit) {
   });
 }
 
-std::optional<LeaderLog> read_leader_log(const cluster::Cluster& cluster, const Uuid& topic_id,
+std::optional<LeaderLog> read_leader_log(const cluster::Cluster& cluster, const controller::TopicState& topic,
                                          std::int32_t partition) {
-  const std::int32_t leader = cluster.image()->partition(topic_id, partition)->leader;
-  const StoredLog* const log = cluster.replication()->log(leader, topic_id, partition);
+  const std::int32_t leader = topic.partition(partition)->leader;
+  const StoredLog* const log = cluster.replication()->log(leader, topic.topic_id, partition);
   if (log == nullptr) return std::nullopt;
   LeaderLog out;
   out.start = std::max(log->start(), log->prefix_end());
@@ -110,23 +108,23 @@ std::optional<LeaderLog> read_leader_log(const cluster::Cluster& cluster, const 
   return out;
 }
 
-std::optional<clients::Anomaly> check_disks(cluster::Cluster& cluster, clients::History history,
-                                            clients::Audit audit,
-                                            std::map<clients::History::Place, std::int64_t> ends) {
-  if (auto diverged = compare_replicas(cluster)) return diverged;
+void check_disks(cluster::Cluster& cluster, clients::History history, clients::Audit audit,
+                 std::map<clients::History::Place, std::int64_t> ends, clients::Findings& findings) {
+  compare_replicas(cluster, findings);
   const clients::LossEffects effects = clients::effects_of_losses(history, audit);
   std::erase_if(ends, [&effects](const auto& end) { return effects.may_hang(end.first); });
   clients::excuse_losses(history, audit);
-  return check_storage(cluster, history, audit, ends);
+  check_storage(cluster, history, audit, ends, findings);
 }
 
 void forbid_losses(const cluster::Cluster& cluster, std::vector<clients::Anomaly>& anomalies) {
   if (cluster.replication() == nullptr) return;
   for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
     if (loss.acknowledged == 0) continue;
-    anomalies.push_back({"lost", loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " +
-                                     std::to_string(loss.begin) + " to " + std::to_string(loss.end - 1) +
-                                     "; " + std::to_string(loss.acknowledged) + " had been acknowledged."});
+    anomalies.push_back({clients::AnomalyKind::lost,
+                         loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " +
+                             std::to_string(loss.begin) + " to " + std::to_string(loss.end - 1) + "; " +
+                             std::to_string(loss.acknowledged) + " had been acknowledged."});
     return;
   }
 }

@@ -28,13 +28,12 @@ struct LeaderLog {
   std::vector<formats::Entry> entries;
 };
 // Returns nothing if the partition has no leader, or its leader's disk has no such log.
-std::optional<LeaderLog> read_leader_log(const cluster::Cluster& cluster, const Uuid& topic_id,
+std::optional<LeaderLog> read_leader_log(const cluster::Cluster& cluster, const controller::TopicState& topic,
                                          std::int32_t partition);
 // Reports "diverged" if two disks have different committed records at an offset. Otherwise it compares the
 // history, without what the losses explain, with the leaders' disks as check_storage() does.
-std::optional<clients::Anomaly> check_disks(cluster::Cluster& cluster, clients::History history,
-                                            clients::Audit audit,
-                                            std::map<clients::History::Place, std::int64_t> ends);
+void check_disks(cluster::Cluster& cluster, clients::History history, clients::Audit audit,
+                 std::map<clients::History::Place, std::int64_t> ends, clients::Findings& findings);
 // Reports "lost" for the first loss of acknowledged records, although Kafka permits it.
 void forbid_losses(const cluster::Cluster& cluster, std::vector<clients::Anomaly>& anomalies);
 

@@ -10,7 +10,6 @@
 namespace wt::harness::scenario {
 namespace {
 
-using clients::Anomaly;
 using clients::Fate;
 using clients::History;
 using cluster::json::object;
@@ -54,8 +53,8 @@ class ResponseModel {
     const value& asked = sole_item(sole_item(request_, "topics"), "partitions");
     place_ = {text_at(topic, "name") + text_at(topic, "topic"),
               number_at<std::int32_t>(told, "partitionIndex", number_at<std::int32_t>(told, "partition"))};
-    if (text_at(told, "errorCode") != "NONE" || !logs_.is_intact(place_) ||
-        number_at(request_, "replicaId", -1) != -1)
+    if (text_at(told, "errorCode") != "NONE" || !logs_.effects().is_intact(place_) ||
+        audit_.is_deleted_at(place_.first, exchange_.ended) || number_at(request_, "replicaId", -1) != -1)
       return "";
     if (api == "ListOffsets") return check_lookup(number_at(asked, "timestamp"), told);
     if (api == "OffsetForLeaderEpoch")
@@ -64,7 +63,30 @@ class ResponseModel {
     return api == "Fetch" ? check_fetch(told) : "";
   }
 
+  const History::Place& place() const noexcept { return place_; }
+
  private:
+  const FinalLogs::Log& final_log() { return logs_.all(logs_.is_intact(place_) ? place_ : History::Place()); }
+  // A follower may have a later start than any leader has had.
+  std::int64_t highest_start() const {
+    return audit_.log_start_at(place_,
+                               is_shared() || exchange_.led == place_ ? exchange_.ended : clients::kEndOfRun);
+  }
+  std::string check_appended(std::int64_t end) const {
+    std::int64_t appended = 0;
+    if (const auto ends = audit_.appended_ends.find(place_); ends != audit_.appended_ends.end()) {
+      for (const auto& [at, offset] : ends->second)
+        appended = std::max(appended, at < exchange_.ended ? offset : 0);
+    }
+    return end > appended ? absl::StrCat("nothing had been appended at offset ", appended) : "";
+  }
+  std::string check_start(std::int64_t start) const {
+    if (!is_shared() || exchange_.led != place_) return "";
+    if (start > highest_start()) return absl::StrCat("no leader had deleted offset ", highest_start());
+    const std::int64_t lowest = audit_.log_start_at(place_, exchange_.begun);
+    return start < lowest ? absl::StrCat("the log had already started at offset ", lowest) : "";
+  }
+
   // Returns the end of what clients had seen or had been promised before the request.
   std::int64_t known_end(bool committed) const {
     std::int64_t end = 0;
@@ -85,15 +107,16 @@ class ResponseModel {
   // A transaction that commits later cannot have ended before the response.
   bool is_open(const History::Write& write) const {
     if (write.transaction == 0 || write.offset < 0 || write.place != place_) return false;
+    if (audit_.is_deleted_at(place_.first, write.ended)) return false;
     const History::Transaction& transaction = history_.transactions[write.transaction - 1];
     return transaction.fate == Fate::done && transaction.ending > exchange_.ended;
   }
 
   std::string check_stable(std::int64_t end) const {
     // The LSO never lies before the start of the log.
-    if (audit_.log_starts.contains(place_)) return "";
+    if (end <= highest_start()) return "";
     for (const History::Write& write : history_.writes) {
-      if (is_open(write) && write.offset < end)
+      if (is_open(write) && write.offset >= highest_start() && write.offset < end)
         return absl::StrCat("a transaction was open at offset ", write.offset);
     }
     return "";
@@ -102,17 +125,19 @@ class ResponseModel {
   std::string check_end(std::int64_t end, bool committed) const {
     const std::int64_t known = known_end(committed);
     if (end < known) return absl::StrCat("clients already knew offset ", known - 1);
+    if (std::string problem = check_appended(end); !problem.empty()) return problem;
     return committed ? check_stable(end) : "";
   }
 
   std::string check_lookup(std::int64_t wanted_ms, const value& told) {
     const std::int64_t offset = number_at(told, "offset");
     const std::int64_t found_ms = number_at(told, "timestamp");
-    const FinalLogs::Log& log = logs_.all(place_);
+    const FinalLogs::Log& log = final_log();
     if (wanted_ms == kLatestOffset) return check_end(offset, is_committed_);
     // Each replica has a log start of its own.
     if (wanted_ms == kEarliestOffset && is_shared() && !log.empty() && log.begin()->first < offset)
       return absl::StrCat("the log still has offset ", log.begin()->first);
+    if (wanted_ms == kEarliestOffset) return check_start(offset);
     const bool wants_highest = wanted_ms == kHighestTimestamp;
     if (wanted_ms < 0 && (!wants_highest || offset < 0)) return "";
     if (offset >= 0 && found_ms < wanted_ms) return "that time is too early";
@@ -128,11 +153,11 @@ class ResponseModel {
   }
 
   std::string check_epoch_end(std::int64_t epoch, std::int64_t end) {
-    if (end < 0 || audit_.log_starts.contains(place_) ||
-        (!is_shared() && audit_.may_be_trimmed.contains(place_.first)))
+    if (std::string problem = check_appended(end); !problem.empty()) return problem;
+    if (end < 0 || highest_start() > 0 || (!is_shared() && audit_.may_be_trimmed.contains(place_.first)))
       return "";
     const std::int64_t known = known_end(false);
-    for (const auto& [offset, read] : logs_.all(place_)) {
+    for (const auto& [offset, read] : final_log()) {
       if (offset < known && (read->leader_epoch <= epoch) != (offset < end))
         return absl::StrCat("the record at offset ", offset, " has the leader epoch ", read->leader_epoch);
     }
@@ -143,6 +168,7 @@ class ResponseModel {
     const std::int64_t hw = number_at(told, "highWatermark");
     const std::int64_t lso = number_at(told, "lastStableOffset");
     if (lso > hw) return "the LSO cannot exceed the HW";
+    if (std::string beyond = check_appended(hw); !beyond.empty()) return beyond;
     // The HW of a new leader can lag until its followers have fetched.
     if (!is_shared()) return check_stable(lso);
     const std::string problem = check_end(hw, false);
@@ -150,9 +176,10 @@ class ResponseModel {
   }
 
   std::string check_producers(const value& told) const {
-    if (exchange_.led != place_ || audit_.log_starts.contains(place_)) return "";
+    if (exchange_.led != place_ || highest_start() > 0) return "";
     for (const History::Write& write : history_.writes) {
-      if (!is_open(write) || write.ended > exchange_.begun) continue;
+      if (!is_open(write) || write.ended > exchange_.begun || !history_.epochs.contains(write.transaction))
+        continue;
       const std::int64_t id = history_.epochs.at(write.transaction).producer_id;
       const auto has_it_open = [&](const value& producer) {
         const std::int64_t start = number_at(producer, "currentTxnStartOffset");
@@ -211,24 +238,28 @@ class ResponseModel {
   const object request_;
   const object response_;
   const bool is_committed_;
-  History::Place place_;
+  History::Place place_{"", clients::kEveryPartition};
 };
 
 }  // namespace
 
-Anomaly wrong_response(const History::Exchange& exchange, const std::string& problem) {
-  return {"response", absl::StrCat("A response to ", exchange.api, " is wrong, because ", problem,
-                                   ". The request ", exchange.request, " has got ", exchange.response, ".")};
+void report_response(const History::Exchange& exchange, clients::Scope scope, const std::string& problem,
+                     clients::Findings& findings) {
+  if (problem.empty()) return;
+  scope.at = exchange.ended;
+  findings.add(clients::AnomalyKind::response, scope,
+               absl::StrCat("A response to ", exchange.api, " is wrong, because ", problem, ". The request ",
+                            exchange.request, " has got ", exchange.response, "."));
 }
 
-std::optional<Anomaly> check_responses(const History& history, const clients::Audit& audit) {
-  if (history.exchanges.empty()) return std::nullopt;
+void check_responses(const History& history, const clients::Audit& audit, clients::Findings& findings) {
+  if (history.exchanges.empty()) return;
   FinalLogs logs(history, audit);
   for (const History::Exchange& exchange : history.exchanges) {
-    const std::string problem = ResponseModel(history, audit, logs, exchange).check();
-    if (!problem.empty()) return wrong_response(exchange, problem);
+    ResponseModel model(history, audit, logs, exchange);
+    const std::string problem = model.check();
+    report_response(exchange, {model.place()}, problem, findings);
   }
-  return std::nullopt;
 }
 
 }  // namespace wt::harness::scenario

@@ -5,6 +5,9 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "harness/core/journal/json_access.h"
 
 namespace wt::harness::scenario {
@@ -22,7 +25,65 @@ bool is_avro_text(const std::string& type) {
 
 bool widens(const std::string& from, const std::string& to) {
   if (is_avro_text(from) || is_avro_text(to)) return is_avro_text(from) && is_avro_text(to);
-  return std::ranges::find(kAvroNumbers, from) <= std::ranges::find(kAvroNumbers, to);
+  const auto* const wider = std::ranges::find(kAvroNumbers, to);
+  return from == to || (wider != kAvroNumbers.end() && std::ranges::find(kAvroNumbers, from) < wider);
+}
+
+bool widens(const std::vector<std::string>& from, const std::vector<std::string>& to) {
+  return std::ranges::all_of(from, [&to](const std::string& written) {
+    return std::ranges::any_of(to, [&written](const std::string& read) { return widens(written, read); });
+  });
+}
+
+bool is_avro_primitive(const std::string& type) {
+  return type == "null" || type == "boolean" || is_avro_text(type) ||
+         std::ranges::count(kAvroNumbers, type) > 0;
+}
+
+bool is_avro_name(const std::string& name) {
+  return !name.empty() && !absl::ascii_isdigit(name.front()) &&
+         std::ranges::all_of(name, [](char letter) { return letter == '_' || absl::ascii_isalnum(letter); });
+}
+
+bool is_default_of(const std::string& type, const cluster::json::value& given) {
+  if (type == "null" || type == "boolean") return type == "null" ? given.is_null() : given.is_bool();
+  if (is_avro_text(type)) return given.is_string() && (type == "string" || given.get_string().empty());
+  if (type == "int") return given.is_int64() && std::in_range<std::int32_t>(given.get_int64());
+  return type == "long" ? given.is_int64() : given.is_number();
+}
+
+// Returns whether the object has only these members and documentation, which is added to the annotations.
+bool take_annotations(const cluster::json::object& from, const std::set<std::string_view>& members,
+                      FlatSchema& schema) {
+  absl::StrAppend(&schema.annotations, cluster::json::serialize(json_access::member(from, "doc")));
+  return std::ranges::all_of(from, [&members](const auto& one) {
+    return members.contains(cluster::view(one.key())) || (one.key() == "doc" && one.value().is_string());
+  });
+}
+
+bool take_field(const cluster::json::value& one, FlatSchema& schema) {
+  if (!one.is_object() || !take_annotations(one.get_object(), {"name", "type", "default"}, schema))
+    return false;
+  FlatSchema::Field field{json_access::text_at(one, "name"), {}, ""};
+  const cluster::json::value& type = json_access::member(one, "type");
+  for (const cluster::json::value& branch :
+       type.is_array() ? type.get_array() : cluster::json::array(1, type)) {
+    const std::string name = json_access::optional_text(branch).value_or("");
+    if (!is_avro_primitive(name) || std::ranges::count(field.types, name) > 0) return false;
+    field.types.push_back(name);
+  }
+  if ((type.is_array() && field.types.size() < 2) || !is_avro_name(field.name) ||
+      std::ranges::count(schema.fields, field.name, &FlatSchema::Field::name) > 0)
+    return false;
+  if (const cluster::json::value* const given = one.get_object().if_contains("default")) {
+    if (!is_default_of(field.types.front(), *given)) return false;
+    field.default_json = cluster::json::serialize(*given);
+    // The registries compare 1, 1.0 and 1.00 in different ways.
+    if (field.types.front() == "float" || field.types.front() == "double")
+      schema.annotations += std::exchange(field.default_json, "a number");
+  }
+  schema.fields.push_back(std::move(field));
+  return true;
 }
 
 bool can_read(const FlatSchema& reader, const FlatSchema& writer) {
@@ -30,7 +91,7 @@ bool can_read(const FlatSchema& reader, const FlatSchema& writer) {
          std::ranges::all_of(reader.fields, [&](const FlatSchema::Field& field) {
            const auto written = std::ranges::find(writer.fields, field.name, &FlatSchema::Field::name);
            return written == writer.fields.end() ? !field.default_json.empty()
-                                                 : widens(written->type, field.type);
+                                                 : widens(written->types, field.types);
          });
 }
 
@@ -126,19 +187,19 @@ std::optional<FlatSchema> parse_flat_schema(const std::string& type, const std::
   if (type == "STRING" || type == "EXTERNAL")
     return definition.empty() ? std::optional(FlatSchema{type}) : std::nullopt;
   const StatusOr<cluster::json::object> record = cluster::parse_object(definition);
-  if ((type != "AVRO" && type != "JSON") || !record.ok() || record->size() != 3 ||
-      json_access::text_at(*record, "type") != "record")
+  if ((type != "AVRO" && type != "JSON") || !record.ok() ||
+      !json_access::member(*record, "fields").is_array() || json_access::text_at(*record, "type") != "record")
     return std::nullopt;
   FlatSchema schema{type, json_access::text_at(*record, "name")};
-  for (const cluster::json::value& one : json_access::items(json_access::member(*record, "fields"))) {
-    const cluster::json::value* const given = json_access::Members(one).find("default");
-    FlatSchema::Field field{json_access::text_at(one, "name"), json_access::text_at(one, "type"),
-                            given == nullptr ? "" : cluster::json::serialize(*given)};
-    if (!is_avro_text(field.type) && std::ranges::count(kAvroNumbers, field.type) == 0) return std::nullopt;
-    if (one.as_object().size() != (given == nullptr ? 2U : 3U)) return std::nullopt;
-    if (given != nullptr && (is_avro_text(field.type) ? !given->is_string() : !given->is_int64()))
-      return std::nullopt;
-    schema.fields.push_back(std::move(field));
+  if (!take_annotations(*record, {"type", "name", "namespace", "fields"}, schema)) return std::nullopt;
+  if (record->contains("namespace")) {
+    if (!is_avro_name(schema.name)) return std::nullopt;
+    schema.name = json_access::text_at(*record, "namespace") + "." + schema.name;
+  }
+  const std::vector<std::string> words = absl::StrSplit(schema.name, '.');
+  if (!std::ranges::all_of(words, is_avro_name) || is_avro_primitive(words.back())) return std::nullopt;
+  for (const cluster::json::value& one : record->at("fields").get_array()) {
+    if (!take_field(one, schema)) return std::nullopt;
   }
   return schema;
 }

@@ -11,21 +11,23 @@
 
 namespace wt::harness::scenario {
 
-// An Avro record with fields of primitive types, or one of Pulsar's types without a definition.
+// An Avro record whose fields have primitive types or unions of them, or one of Pulsar's types without a
+// definition.
 struct FlatSchema {
   struct Field {
     std::string name;
-    std::string type;
+    std::vector<std::string> types;
     std::string default_json;  // It is empty without a default.
     std::strong_ordering operator<=>(const Field&) const = default;
   };
   std::string type;
   std::string name{};
   std::vector<Field> fields{};
+  std::string annotations{};  // Such as documentation, which need not make it another schema.
   std::strong_ordering operator<=>(const FlatSchema&) const = default;
 };
 
-// Returns nothing for any other schema.
+// Returns nothing for any other schema, and for an invalid one.
 std::optional<FlatSchema> parse_flat_schema(const std::string& type, const std::string& definition);
 
 struct SchemaCall {

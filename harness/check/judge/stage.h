@@ -35,7 +35,6 @@ class Stage {
   virtual bool let_in() { return true; }
   // Whether none of them is at work any more.
   virtual bool outsiders_done() { return true; }
-  virtual bool has_outsiders() const { return false; }
 };
 
 // As behind sockets, calls come when nothing is left to run at an instant: so a recording can repeat them.
@@ -86,7 +85,6 @@ class SocketStage final : public Stage {
   void wait(const std::function<bool()>& done, TimeNs limit_ns) override;
   bool let_in() override { return outsiders_.let_in(); }
   bool outsiders_done() override { return !outsiders_.done || outsiders_.done(); }
-  bool has_outsiders() const override { return outsiders_.done != nullptr; }
 
  private:
   Session& session_;

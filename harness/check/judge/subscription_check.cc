@@ -1,33 +1,11 @@
-// Pulsar's subscriptions must lose their backlog, and a topic with deduplication must hold each message once.
+// Pulsar's subscriptions must lose their backlog.
 #include <algorithm>
 
 #include "harness/check/judge/workload_checks.h"
 #include "sim/cluster/subscriptions.h"
-#include "sim/pulsar/policies/limits.h"
 
 namespace wt::harness::scenario {
 namespace {
-
-constexpr DurationNs kPublishersKept_ns = 6 * kHour_ns;  // then a broker forgets a producer that is away
-
-// Pulsar's policies, as they are at the end.
-pulsar::TopicLimits policies_of(Ending& ending, const std::string& topic) {
-  const controller::ImagePtr image = ending.cluster().image();
-  const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
-  return state == nullptr ? pulsar::TopicLimits() : pulsar::limits_of(*image, *state);
-}
-
-void note_deduplication(Ending& ending) {
-  if (ending.audit().strangers) return;  // they may have turned it on late
-  if (ending.cluster().kernel().now() - ending.cluster().kernel().epoch() >= kPublishersKept_ns) return;
-  std::set<std::string> topics;
-  for (const clients::History::Write& write : ending.history().writes) {
-    if (ending.history().clients[write.client].publishes) topics.insert(write.place.first);
-  }
-  for (const std::string& topic : topics) {
-    if (policies_of(ending, topic).deduplicates) ending.audit().deduplicated.insert(topic);
-  }
-}
 
 bool has_no_backlog(Ending& ending, const std::string& topic, const std::string& name) {
   const auto views = cluster::subscriptions_of(ending.cluster(), topic);
@@ -59,7 +37,6 @@ bool drain_subscription(Ending& ending, const std::string& topic, const std::str
     // A consumer with a short queue needs many polls, so the pauses grow only while nothing arrives.
     ending.look_away(ending.history().deliveries.size() > delivered ? ending.deadline_ns() : limit_ns);
   }
-  if (policies_of(ending, topic).need_care()) return true;  // then brokers acknowledge, too
   for (const auto& [place, end] : ending.ends()) {
     if (place.first == topic) ending.audit().acknowledged[{name, place}] = end;
   }
@@ -79,7 +56,6 @@ bool drain_subscriptions(Ending& ending) {
   for (const auto& [subscription, consumers] : all) {
     if (!drain_subscription(ending, subscription.first, subscription.second, consumers)) return false;
   }
-  note_deduplication(ending);
   return true;
 }
 

@@ -14,10 +14,6 @@ struct WorkloadCheck {
   bool (*drain)(Ending&) = nullptr;
   const char* subject = "";  // Stuck clients fail the check "liveness.SUBJECT".
   const char* stuck = "";
-  // Adds to the audit once the logs have been read. It may be null.
-  void (*complete_audit)(Ending&) = nullptr;
-  // Finds what check_history() does not know. It may be null.
-  std::vector<clients::Anomaly> (*find_anomalies)(const clients::History&, const clients::Audit&) = nullptr;
 };
 
 WorkloadCheck consumer_group_check();

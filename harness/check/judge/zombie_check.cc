@@ -18,7 +18,7 @@ std::optional<clients::Anomaly> blame_zombies(const clients::History& history,
       cause = clients::describe(stale);
   }
   if (cause.empty() || !is_sound(rest)) return std::nullopt;
-  return clients::Anomaly{"zombie", cause + " " + problem};
+  return clients::Anomaly{clients::AnomalyKind::zombie, cause + " " + problem};
 }
 
 }  // namespace wt::harness::scenario

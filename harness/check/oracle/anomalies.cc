@@ -43,10 +43,11 @@ std::optional<Anomaly> find_aborted_read(const History& history, const ReaderFil
     if (found == aborted.end() || found->second->request >= delivery.next_request ||
         !is_judged(fetch, delivery.at.topic))
       continue;
-    return Anomaly{delivery.at.topic,
+    return Anomaly{clients::AnomalyKind::aborted_read,
                    client_of(fetch) + " has read " + value_in_quotes(*found->second) + " in " +
                        partition_name(delivery.at) +
-                       ", which belongs to an aborted transaction. It reads with read_uncommitted."};
+                       ", which belongs to an aborted transaction. It reads with read_uncommitted.",
+                   delivery.at.topic};
   }
   return std::nullopt;
 }
@@ -62,9 +63,10 @@ std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& 
   for (const OffsetCommit& commit : history.commits) {
     const ClientRequest& request = history.requests[commit.request];
     if (!commit.foreign || !roles.resembles_service(history, request, commit.at.topic)) continue;
-    return Anomaly{commit.at.topic,
+    return Anomaly{clients::AnomalyKind::foreign_commit,
                    absl::StrCat(client_of(request), " committed partition ", commit.at.partition, " of ",
-                                commit.at.topic, ", which was not assigned to it.")};
+                                commit.at.topic, ", which was not assigned to it."),
+                   commit.at.topic};
   }
   return std::nullopt;
 }
@@ -76,8 +78,10 @@ std::optional<Anomaly> find_redelivery_to_test(const History& history, const Rol
     const ClientRequest& subscribe = history.requests[delivery.request];
     if (!subscribe.pulsar || sides.is_service(subscribe, delivery.at.topic)) continue;
     if (received.emplace(subscribe.group, delivery.at).second || delivery.time_ns < from_ns) continue;
-    return Anomaly{delivery.at.topic, "Its own subscription " + subscribe.group + " received a message of " +
-                                          delivery.at.topic + " again, which it had not acknowledged."};
+    return Anomaly{clients::AnomalyKind::redelivered,
+                   "Its own subscription " + subscribe.group + " received a message of " + delivery.at.topic +
+                       " again, which it had not acknowledged.",
+                   delivery.at.topic};
   }
   return std::nullopt;
 }
@@ -85,9 +89,11 @@ std::optional<Anomaly> find_redelivery_to_test(const History& history, const Rol
 std::optional<Anomaly> find_lost_write(const History& history, const std::string& topic) {
   for (const WrittenRecord& record : history.records) {
     if (record.at.topic != topic || record.state != WriteState::lost) continue;
-    return Anomaly{topic, (record.value ? value_in_quotes(record) : "A tombstone") + " of " +
-                              client_of(history.requests[record.request.value()]) +
-                              " was acknowledged and is not in " + partition_name(record.at) + "."};
+    return Anomaly{clients::AnomalyKind::lost,
+                   (record.value ? value_in_quotes(record) : "A tombstone") + " of " +
+                       client_of(history.requests[record.request.value()]) +
+                       " was acknowledged and is not in " + partition_name(record.at) + ".",
+                   topic};
   }
   return std::nullopt;
 }
@@ -140,8 +146,10 @@ std::optional<Anomaly> find_unseen(const History& history, const std::string& to
          !has_sought && one != stored.end() && one->first < commit.at; ++one) {
       if (reads.offsets.contains(one->first.offset)) continue;
       return Anomaly{
-          topic, absl::StrCat("No member of the group '", group, "' has got ", value_in_quotes(*one->second),
-                              " at offset ", one->first.offset, " of ", partition_name(one->first), ".")};
+          clients::AnomalyKind::unseen,
+          absl::StrCat("No member of the group '", group, "' has got ", value_in_quotes(*one->second),
+                       " at offset ", one->first.offset, " of ", partition_name(one->first), "."),
+          topic};
     }
     reads.checked = std::max(reads.checked, commit.at.offset);
   }

@@ -6,14 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "harness/check/history/anomaly.h"
 #include "harness/check/oracle/roles.h"
 
 namespace wt::harness::oracle {
 
-struct Anomaly {
-  std::string topic;
-  std::string sentence;
-};
+using clients::Anomaly;
 
 using ReaderFilter = std::function<bool(const ClientRequest& fetch, const std::string& topic)>;
 // A reader received a record of a transaction that was aborted.

@@ -127,7 +127,7 @@ class Judge {
     for (const Difference& difference : account_.differences) judge_difference(difference);
     if (const auto read = find_aborted_read(history_, baseline_.roles, true);
         read && !baseline_.has_aborted_read)
-      add({Kind::aborted_read, read->topic, read->sentence});
+      add({Kind::aborted_read, read->topic, read->what});
 
     judge_check();
     judge_skip();
@@ -262,7 +262,7 @@ class Judge {
         failures_.empty() && !test_.failed && (baseline_.compares_records() || is_checked_);
     if (is_harmless) account_.excuses.insert(Excuse::foreign_commit);
     add({is_harmless ? Kind::harmless_commit : Kind::foreign_commit, commit->topic,
-         commit->sentence + (is_harmless ? " No record has suffered." : "")});
+         commit->what + (is_harmless ? " No record has suffered." : "")});
   }
 
   void blame_skip(Verdict& verdict, const std::string& conjunction) {
@@ -467,10 +467,10 @@ class Judge {
   Verdict explain_failed_test() const {
     if (!account_.notes.empty()) return account_.notes.front();
     if (const auto read = find_aborted_read(history_, baseline_.roles, false))
-      return {Kind::not_judged, read->topic, "Its own consumer " + read->sentence};
+      return {Kind::not_judged, read->topic, "Its own consumer " + read->what};
     if (const auto repeat = find_redelivery_to_test(history_, baseline_.roles, strike_.first_ns);
         repeat && faults_.fails_broker)
-      return {Kind::redelivered, repeat->topic, repeat->sentence};
+      return {Kind::redelivered, repeat->topic, repeat->what};
     return {};
   }
 

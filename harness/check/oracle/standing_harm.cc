@@ -12,9 +12,14 @@
 namespace wt::harness::oracle {
 namespace {
 
+struct Harm {
+  std::string topic;
+  std::string sentence;
+};
+
 // A Kafka consumer may hold its commit back for a batch or a window that more input would complete, so that
 // is only a warning.
-void find_unacknowledged(const History& idle, Baseline& baseline, std::vector<Anomaly>& found) {
+void find_unacknowledged(const History& idle, Baseline& baseline, std::vector<Harm>& found) {
   for (const auto& [topic, input] : read_inputs(idle, baseline.roles)) {
     if (input.open == 0 || input.received == 0 || baseline.is_written_idly(topic)) continue;
     const bool must_acknowledge =
@@ -65,7 +70,7 @@ std::size_t count_quoted_inputs(const Writes& run, const WrittenRecord& output) 
 }
 
 // Different inputs may have equal outputs, but no more of them than there are inputs with their text.
-void find_promised_copies(const Baseline& baseline, std::vector<Anomaly>& found) {
+void find_promised_copies(const Baseline& baseline, std::vector<Harm>& found) {
   if (std::ranges::none_of(baseline.promises.all, &Promise::exactly_once)) return;
   const Writes& run = baseline.writes->runs.front();
   std::vector<std::string> inputs;
@@ -128,7 +133,7 @@ void warn_of_shuffled_keys(Baseline& baseline) {
   }
 }
 
-void find_refused(const History& idle, const Roles& roles, std::vector<Anomaly>& found) {
+void find_refused(const History& idle, const Roles& roles, std::vector<Harm>& found) {
   Sides sides(roles, idle);
   std::map<std::pair<std::string, std::string>, std::string>
       errors;  // by API and topic; empty after a success
@@ -160,14 +165,14 @@ void find_refused(const History& idle, const Roles& roles, std::vector<Anomaly>&
 void add_standing_harm(Baseline& baseline) {
   if (baseline.time != TimeKind::simulated || !baseline.runs->idle) return;
   const History& idle = baseline.runs->idle->history;
-  std::vector<Anomaly> found;
+  std::vector<Harm> found;
   find_unacknowledged(idle, baseline, found);
   find_refused(idle, baseline.roles, found);
   find_promised_copies(baseline, found);
   if (baseline.has_order) warn_of_shuffled_keys(baseline);
   if (const std::optional<Anomaly> read = find_aborted_read(idle, baseline.roles, true);
       read && !baseline.promises.allows(VerdictKind::aborted_read, read->topic))
-    found.push_back({read->topic, "Without faults, " + read->sentence});
+    found.push_back({read->topic, "Without faults, " + read->what});
   for (const auto& [topic, sentence] : found) {
     if (baseline.promises.allows(VerdictKind::unexplained, topic)) {
       baseline.warnings.push_back(sentence);

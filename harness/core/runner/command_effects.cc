@@ -6,6 +6,7 @@
 #include "harness/core/journal/json_access.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/faults/points.h"
 
 namespace wt::harness {
 namespace {
@@ -16,8 +17,7 @@ bool is_metadata_change_blocked(cluster::Cluster& cluster) {
     return controllers.status(one) == cluster::BrokerStatus::running;
   });
   const auto holds_it = [](const FaultRules::RuleState& state) {
-    return state.holding > 0 &&
-           (state.rule.point.starts_with("controller.") || state.rule.point.starts_with("activation."));
+    return state.holding > 0 && holds_at(state.rule.point, &FaultPoint::involves_controller);
   };
   return 2 * running <= std::ssize(controllers.all()) || std::ranges::any_of(cluster.rules().all(), holds_it);
 }

@@ -11,6 +11,7 @@
 
 #include "harness/core/journal/json_access.h"
 #include "sim/cluster/commands/rule_names.h"
+#include "sim/faults/points.h"
 
 namespace wt::harness {
 namespace {
@@ -28,7 +29,7 @@ void name_api(object& call, const std::string& point) {
   const std::optional<std::string> name =
       cluster::commands::api_name_at(point, json_access::number_at(call, "api_key", -1));
   if (!name) return;
-  call[point.starts_with("pulsar.") ? "command" : "api"] = *name;
+  call[point_speaks(point, FaultProtocol::pulsar) ? "command" : "api"] = *name;
   call.erase("api_key");
 }
 

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <exception>
 
+#include "harness/check/witness/witness.h"
 #include "harness/core/timeline/text.h"
 #include "harness/embed/api/display.h"
 #include "harness/host/config/config_file.h"
@@ -138,6 +139,10 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
       wt::harness::Session::start(std::move(session_options));
   if (!session.ok()) raise(session.status());
   session_ = std::move(*session);
+  // A local owner keeps the witness from outliving the session if a later step throws.
+  const auto observer =
+      start ? std::make_shared<wt::harness::check::Witness>(session_->simulated().cluster(), *history)
+            : nullptr;
   if (const wt::Status attached = agent_->attach_embedded(*session_); !attached.ok()) raise(attached);
   if (options.timeline) display_ = std::make_unique<Display>(*session_);
   for (const auto& [name, spec] : options.topics)
@@ -145,9 +150,11 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
   const auto execute = [this](std::string request) { return session_->execute_at_start(std::move(request)); };
   for (const std::string& path : options.load)
     unwrap(json::serialize(wt::harness::load_file(path, {options.shift_timestamps, false}, execute)));
+  witness = observer;
 }
 
 ClusterImpl::~ClusterImpl() {
+  witness.reset();
   if (session_ == nullptr) return;
   if (session_->driver().in_forked_child()) {
     (void)display_.release();  // Its threads do not exist in the child.

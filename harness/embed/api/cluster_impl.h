@@ -15,6 +15,10 @@ namespace wt::harness {
 class Agent;
 }
 
+namespace wt::harness::check {
+class Witness;
+}
+
 namespace wavetank {
 inline namespace v1 {
 namespace detail {
@@ -61,6 +65,8 @@ class ClusterImpl {
   std::atomic<bool> is_campaign_run = false;
   std::atomic<bool> has_given_empty_address = false;
   std::shared_ptr<wt::clients::History> history;  // Only the cluster of a run has one.
+  std::shared_ptr<wt::harness::check::Witness>
+      witness;  // It observes such a cluster from before its first load.
   std::atomic<bool> has_stopped_recording = false;
   std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;

@@ -16,6 +16,7 @@ namespace wavetank {
 inline namespace v1 {
 namespace {
 
+using wt::clients::AnomalyKind;
 namespace traffic = wt::harness::traffic;
 
 std::string judged_value(const std::optional<std::string>& value) {
@@ -50,16 +51,16 @@ class TrafficJudge {
   }
 
  private:
-  void add(const std::string& kind, const std::string& topic, const std::string& message) {
+  void add(AnomalyKind kind, const std::string& topic, const std::string& message) {
     if (reported_.emplace(kind, topic).second)
-      verdict_.anomalies.push_back({"history." + kind, topic, wt::harness::printable(message)});
+      verdict_.anomalies.push_back({check_name(kind), topic, wt::harness::printable(message)});
   }
 
   // The history checker expects only acknowledged records.
   void check_dropped_writes() {
     for (const traffic::WrittenRecord& record : history_.records) {
       if (record.state != traffic::WriteState::dropped) continue;
-      add("lost", record.at.topic,
+      add(AnomalyKind::lost, record.at.topic,
           absl::StrCat(record.at.topic, "-", record.at.partition, " lacks ", judged_value(record.value),
                        ", which was sent with acks=0."));
     }
@@ -70,7 +71,7 @@ class TrafficJudge {
     everybody.target = {"*"};
     const auto roles = wt::harness::oracle::infer_roles(history_, everybody);
     if (const auto found = wt::harness::oracle::find_foreign_commit(history_, roles))
-      add("foreign-commit", found->topic, found->sentence);
+      add(found->kind, found->topic, found->what);
     verdict_.warnings =
         wt::harness::oracle::find_warnings(history_, wt::harness::oracle::infer_roles(history_));
   }
@@ -100,7 +101,8 @@ class TrafficJudge {
       const std::string message = absl::StrCat(judged_value(record.value), " is in ", topic, "-",
                                                first.partition, " at offset ", first.offset, " and again in ",
                                                topic, "-", record.partition, " at ", record.offset, ".");
-      return is_exactly_once ? add("duplicate", topic, message) : verdict_.warnings.push_back(message);
+      return is_exactly_once ? add(AnomalyKind::duplicate, topic, message)
+                             : verdict_.warnings.push_back(message);
     }
   }
 
@@ -113,11 +115,10 @@ class TrafficJudge {
     const auto reads_it = [&topic](const traffic::ClientRequest&, const std::string& read) {
       return read == topic;
     };
-    for (const auto& [kind, found] :
-         {std::pair("lost", wt::harness::oracle::find_lost_write(history_, topic)),
-          std::pair("aborted-read", wt::harness::oracle::find_aborted_read(history_, reads_it)),
-          std::pair("unseen", wt::harness::oracle::find_unseen(history_, topic, stored))}) {
-      if (found) add(kind, topic, found->sentence);
+    for (const auto& found : {wt::harness::oracle::find_lost_write(history_, topic),
+                              wt::harness::oracle::find_aborted_read(history_, reads_it),
+                              wt::harness::oracle::find_unseen(history_, topic, stored)}) {
+      if (found) add(found->kind, topic, found->what);
     }
   }
 
@@ -135,7 +136,7 @@ class TrafficJudge {
 
   Cluster& cluster_;
   const traffic::History& history_;
-  std::set<std::pair<std::string, std::string>> reported_;
+  std::set<std::pair<AnomalyKind, std::string>> reported_;
   Cluster::Verdict verdict_;
 };
 

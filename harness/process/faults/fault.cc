@@ -7,6 +7,7 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/timeline/text.h"
 #include "harness/process/faults/retries.h"
+#include "sim/faults/points.h"
 
 namespace wt::harness::faults {
 namespace {
@@ -18,7 +19,7 @@ std::string kind_name(Kind kind) {
 }
 
 bool is_of_pulsar(const Fault& fault) {
-  return fault.point.starts_with("pulsar.");
+  return point_speaks(fault.point, FaultProtocol::pulsar);
 }
 
 const char* point_of(Kind kind, bool is_pulsar) {
@@ -29,7 +30,7 @@ const char* point_of(Kind kind, bool is_pulsar) {
 
 // Every client takes this error for a passing one.
 const char* retriable_error_at(const Fault& fault) {
-  if (fault.point.starts_with("registry.")) return "503";
+  if (point_speaks(fault.point, FaultProtocol::registry)) return "503";
   return is_of_pulsar(fault) ? "ServiceNotReady" : "COORDINATOR_NOT_AVAILABLE";
 }
 

@@ -25,7 +25,7 @@ json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAc
   if (rule.partition) call["partition"] = *rule.partition;
   if (rule.target_broker >= 0) call["target_broker"] = rule.target_broker;
   if (const auto api = cluster::commands::api_name_at(rule.point, rule.api_key.value_or(-1)))
-    call[rule.point.starts_with("pulsar") ? "command" : "api"] = *api;
+    call[point_speaks(rule.point, FaultProtocol::pulsar) ? "command" : "api"] = *api;
   const FaultStep* const step = hits <= rule.steps.size() ? &rule.steps[hits - 1] : nullptr;
   if (const std::int32_t code = step != nullptr ? step->error_code : rule.error_code; code != 0)
     call["error"] = cluster::commands::error_name_at(rule.point, code).value_or(std::to_string(code));
@@ -34,23 +34,9 @@ json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAc
   return call;
 }
 
-// Whether a send or the end of a transaction passes the point, possibly after its response.
 bool is_inside_write(std::uint64_t point_hash) {
-  // clang-format off
-  static const std::array kPoints = {
-      &"append.admitted"_point, &"append.lane.entered"_point, &"append.wal.before"_point,
-      &"append.wal.durable"_point, &"append.protected"_point, &"append.intent.written"_point,
-      &"append.head.before"_point, &"append.head.committed"_point, &"append.index.written"_point,
-      &"append.recovery.started"_point, &"append.recovery.resolved"_point, &"broker.derived.before"_point,
-      &"disk.write"_point, &"disk.flush"_point, &"replica.appended"_point, &"replica.hw.before"_point,
-      &"ledgers.add"_point, &"pulsar.txn.prepared"_point, &"pulsar.txn.appended"_point,
-      &"pulsar.txn.markers.call"_point, &"pulsar.txn.marker.received"_point,
-      &"pulsar.txn.marker.appended"_point, &"pulsar.txn.acks.written"_point, &"pulsar.txn.completing"_point,
-      &"txn.prepared"_point, &"txn.appended"_point, &"txn.answer.before"_point, &"txn.verify.call"_point,
-      &"txn.verified"_point, &"txn.markers.call"_point, &"txn.marker.received"_point,
-      &"txn.marker.appended"_point, &"txn.completing"_point, &"metadata.cas"_point, &"objects.put"_point};
-  // clang-format on
-  return std::ranges::count(kPoints, point_hash, &FaultPoint::hash) > 0;
+  const auto point = std::ranges::find(kFaultPoints, point_hash, &FaultPoint::hash);
+  return point != kFaultPoints.end() && point->phase == FaultPhase::write;
 }
 
 Records records_of_send(const json::object& call, const std::string& topic) {

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
+#include "harness/core/journal/json_access.h"
 #include "harness/replay/fuzzer/draft.h"
 #include "sim/controller/requests.h"
 #include "sim/faults/points.h"
@@ -53,13 +54,11 @@ void interrupt_broker(Draft& draft, const std::string& begin, const char* end) {
 // --- rules ---
 
 bool can_be_passed(const Draft& draft, const FaultPoint& point) {
-  if (point.log == (draft.is_replicated ? NeededLog::shared : NeededLog::replicated)) return false;
-  if (needs_other_controllers(point.name, draft.has(Needs::quorum))) return false;
-  if (point.name.starts_with("ledgers.") || point.name.starts_with("offload."))
-    return draft.has(Needs::bookies);
-  if (point.name.starts_with("share.")) return draft.has_share_group;
-  if (point.name.starts_with("registry.")) return draft.has_registry;
-  return draft.has_pulsar || !point.name.starts_with("pulsar.");
+  const auto lacks = [&point](FaultNeed need, bool has_it) { return point.needs.has(need) && !has_it; };
+  return point.exists_with(draft.is_replicated) && point.exists_with_controllers(draft.has(Needs::quorum)) &&
+         !lacks(FaultNeed::bookies, draft.has(Needs::bookies)) &&
+         !lacks(FaultNeed::share_groups, draft.has_share_group) &&
+         !lacks(FaultNeed::registry, draft.has_registry) && !lacks(FaultNeed::pulsar, draft.has_pulsar);
 }
 
 object draw_rule(Draft& draft, std::string_view prefixes, std::string action = "") {
@@ -75,9 +74,10 @@ object draw_rule(Draft& draft, std::string_view prefixes, std::string action = "
   std::erase(actions, "observe");
   if (std::ranges::count(actions, action) == 0) action = draft.any(actions);
   object call{{"do", "add_rule"}, {"point", std::string(point.name)}, {"action", action}};
-  if (action.starts_with("answer") && point.name.starts_with("pulsar.")) call["error"] = "ServiceNotReady";
-  if (action.starts_with("answer") && point.name.starts_with("registry.")) call["error_code"] = 500;
-  if (action.starts_with("answer") && point.name.starts_with("kafka."))
+  if (action.starts_with("answer") && point.protocol == FaultProtocol::pulsar)
+    call["error"] = "ServiceNotReady";
+  if (action.starts_with("answer") && point.protocol == FaultProtocol::registry) call["error_code"] = 500;
+  if (action.starts_with("answer") && point.protocol == FaultProtocol::kafka)
     call["error"] =
         draft.word_of("COORDINATOR_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER REQUEST_TIMED_OUT NETWORK_EXCEPTION");
   if (action == "delay")
@@ -221,8 +221,9 @@ void overtake_request(Draft& draft) {
   object rule = draw_rule(draft, row.windows, "delay");
   const std::int64_t delay_ms = draft.between(200, 1'500);
   rule["delay_ms"] = delay_ms;
-  const bool is_of_store = rule.at("point").as_string().starts_with("metadata.");
-  const bool is_of_transaction = rule.at("point").as_string().starts_with("txn.");
+  const bool is_of_store = point_lies_in(json_access::text_at(rule, "point"), FaultComponent::metadata_store);
+  const bool is_of_transaction =
+      point_lies_in(json_access::text_at(rule, "point"), FaultComponent::transactions);
   // A new leader reads what its predecessor has stored.
   const bool reloads = rule.at("point") == "metadata.list";
   rule["nth"] = draft.between(1, reloads ? 4 : 2);
@@ -488,7 +489,8 @@ void add_drawn_rule(Draft& draft, std::string action) {
   std::string_view prefixes = draft.one_in(4) ? "" : client.points;
   if (!draft.compacted.empty() && draft.one_in(4)) prefixes = "clean. clean. objects. metadata.";
   object call = draw_rule(draft, prefixes, std::move(action));
-  if (call.at("point").as_string().starts_with("kafka.request.") && !client.apis.empty() && !draft.one_in(6))
+  if (point_serves(json_access::text_at(call, "point"), FaultProtocol::kafka, FaultRequest::any) &&
+      !client.apis.empty() && !draft.one_in(6))
     call["api"] = draft.word_of(client.apis);
   add_counted_rule(draft, std::move(call));
 }

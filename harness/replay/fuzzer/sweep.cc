@@ -221,7 +221,7 @@ void add_counters(const FaultPoint& point, std::vector<Step>& steps) {
   const std::string name(point.name);
   steps.push_back(rule_step(name, rule_of(faults::rule_fault(name, "observe").at(0))));
   // A rule skips the Pulsar commands for which its action is impossible, such as those without a response.
-  if (!name.starts_with("pulsar.command.")) return;
+  if (point.protocol != FaultProtocol::pulsar || point.request != FaultRequest::any) return;
   for (const std::string_view action : fault_actions_at(point)) {
     if (action == "observe" || action == "crash_broker") continue;
     add_dormant_rule(name + " " + std::string(action), rule_of(faults::rule_fault(name, std::string(action))),
@@ -247,7 +247,7 @@ std::vector<Step> point_counters(const Scenario& workload) {
   const bool has_registry = scenario::simulated_options(workload).registry;
   for (const FaultPoint& point : kFaultPoints) {
     // Such a rule would add a registry that the runs with a fault do not have.
-    if (point.name.starts_with("registry.") && !has_registry) continue;
+    if (point.needs.has(FaultNeed::registry) && !has_registry) continue;
     add_counters(point, counters);
   }
   return counters;

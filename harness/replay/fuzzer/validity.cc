@@ -7,7 +7,6 @@
 #include <map>
 #include <vector>
 
-#include "harness/check/judge/witness.h"
 #include "harness/replay/fuzzer/reductions.h"
 #include "sim/controller/names.h"
 #include "sim/controller/requests.h"
@@ -49,7 +48,9 @@ class Inventory {
       const std::string name = text_at(step.call, "name");
       if (step.word() == "add_client") clients_.insert(name);
       if (step.word() == "create_topic") note_creation(step);
-      if (scenario::compacts(step.call) && topics_.contains(name)) topics_.at(name).compacted = true;
+      if (text_at(member(step.call, "configs"), "cleanup.policy").find("compact") != std::string::npos &&
+          topics_.contains(name))
+        topics_.at(name).compacted = true;
       note_client(step.call);
       note_request(step.call);
       if (step.call.contains("pulsar_producer")) publishers_.insert(name);

@@ -386,17 +386,16 @@ class EventReader {
   std::map<std::uint32_t, std::string> ends_of_transactions_;
 };
 
-std::vector<clients::Anomaly> check_with_each_reader(const History& history, const WrittenHistory& written) {
-  std::vector<clients::Anomaly> found = clients::check_history(history, written.audit);
+clients::Findings check_with_each_reader(const History& history, const WrittenHistory& written) {
+  clients::Findings found(written.history);
+  clients::check_history(history, written.audit, found);
   for (const std::uint32_t reader : written.read_all) {
     const History::Client& known = history.clients[reader];
     if (known.name == written.audit.committed) continue;
     clients::Audit alone = written.audit;
     alone.all = known.read_committed ? "" : known.name;
     alone.committed = known.read_committed ? known.name : "";
-    for (clients::Anomaly& one : clients::check_history(history, alone)) {
-      if (std::ranges::count(found, one.kind, &clients::Anomaly::kind) == 0) found.push_back(std::move(one));
-    }
+    clients::check_history(history, alone, found);
   }
   return found;
 }
@@ -424,12 +423,15 @@ StatusOr<WrittenHistory> read_history(std::istream& input) {
   return reader.finish();
 }
 
-std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written) {
-  std::vector<clients::Anomaly> all = check_with_each_reader(written.history, written);
+std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written,
+                                           std::set<clients::AnomalyKind>* ambiguous) {
+  const clients::Findings found = check_with_each_reader(written.history, written);
+  if (ambiguous != nullptr) *ambiguous = found.ambiguous();
+  std::vector<clients::Anomaly> all = found.anomalies();
   if (all.empty()) return all;
   std::vector<clients::Anomaly> unexplained = all;
   const auto zombie = blame_zombies(written.history, {}, all.front().what, [&](const History& rest) {
-    unexplained = check_with_each_reader(rest, written);
+    unexplained = check_with_each_reader(rest, written).anomalies();
     return unexplained.empty();
   });
   if (!zombie) return unexplained;

@@ -22,7 +22,8 @@ inline constexpr int kHistoryFormat = 1;
 
 // InvalidArgument: "12: what is wrong there".
 StatusOr<WrittenHistory> read_history(std::istream& input);
-// At most one anomaly of each kind.
-std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written);
+// At most one anomaly of each kind. `ambiguous` gets the kinds that equal values without a position may hide.
+std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written,
+                                           std::set<clients::AnomalyKind>* ambiguous = nullptr);
 
 }  // namespace wt::harness::scenario

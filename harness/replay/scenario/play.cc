@@ -11,7 +11,7 @@
 #include "harness/check/judge/damage_watch.h"
 #include "harness/check/judge/judge.h"
 #include "harness/check/judge/replica_checks.h"
-#include "harness/check/judge/witness.h"
+#include "harness/check/witness/witness.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/runner/waiting_report.h"
 #include "harness/core/simulation/check_names.h"
@@ -24,6 +24,7 @@
 #include "sim/cluster/replication.h"
 #include "sim/cluster/topic_names.h"
 #include "sim/cluster/transactions.h"
+#include "sim/faults/points.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/transactions/settings.h"
 
@@ -64,14 +65,18 @@ bool is_short(const object& answer, const object& expected) {
   return count_of(answer) < count_of(expected);
 }
 
+bool has_rule_for_registry(const Step& step) {
+  const std::string pattern = text_at(step.call, "point");
+  return pattern == "registry*" || (!pattern.empty() && point_needs(pattern, FaultNeed::registry));
+}
+
 class Player {
  public:
   Player(const Scenario& scenario, Stage& stage, clients::History& history)
-      : scenario_(scenario),
-        stage_(stage),
-        cluster_(stage.cluster()),
-        history_(history),
-        witness_(cluster_, history) {}
+      : scenario_(scenario), stage_(stage), cluster_(stage.cluster()), history_(history) {
+    if (std::ranges::count(scenario_.steps, "judge", &Step::word) > 0)
+      damage_.emplace(cluster_, witness_.emplace(cluster_, history));
+  }
   Player(const Player&) = delete;
   Player& operator=(const Player&) = delete;
 
@@ -129,7 +134,6 @@ class Player {
     std::string name;
     const Step* step = nullptr;
     std::uint64_t line = 0;  // its event in the timeline
-    clients::History::Moment begun = 0;
     std::uint64_t operation = 0;
     std::optional<object> answer = std::nullopt;
     bool judged = false;
@@ -232,7 +236,7 @@ class Player {
     position_ = &step - scenario_.steps.data();
     note_disruption();
     wait_for_open_logs(step);
-    if (has_judge_) witness_.look(cluster_);
+    if (witness_) witness_->look();
     if (timeline_) line_ = timeline_->add_command(step.call);
     if (word == "advance") {
       cluster::Fields fields(step.call);
@@ -251,17 +255,9 @@ class Player {
   }
 
   void decide(const Step& step) {
-    const auto is_load = [](const Step& earlier) { return earlier.word() == "load"; };
-    if (std::any_of(scenario_.steps.begin(), scenario_.steps.begin() + position_, is_load)) {
-      return miss(step, "The judge does not know loaded records. Write them with write_records instead.",
-                  "invalid_argument");
-    }
     // However long clients from outside take, the time is theirs.
     if (!stage_.outsiders_done()) stage_.wait([this] { return stage_.outsiders_done(); }, kNever_ns);
     check_rules();  // all of them are removed now
-    for (const Background& one : background_) {
-      if (!one.answer) note_result(*one.step, one.begun, nullptr);
-    }
     JudgeOptions options;
     options.patience_ns = step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns;
     options.allows_zombie = json_access::flag_at(step.call, "allow_zombie");
@@ -272,21 +268,22 @@ class Player {
       if (!down.ok()) return miss(step, std::string(message_of(down.status())), "invalid_argument");
       options.keep_down = *down;
     }
-    Judgement judgement = judge(stage_, history_, witness_, options);
+    Judgement judgement = judge(stage_, history_, *witness_, options);
     played_.has_excused = played_.has_excused || judgement.has_excused;
-    played_.gaps.merge(judgement.gaps);
-    for (const std::string& sentence : judgement.left_out) leave_out(sentence);
+    for (const auto& [gap, sentence] : judgement.left_out) {
+      played_.gaps.insert(gap);
+      leave_out(sentence);
+    }
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
-    // Clients from outside can damage or delete a topic without a step.
-    if (const auto alarm = damage_.false_alarm(witness_.known().deleted); alarm && !stage_.has_outsiders())
-      end(Played::End::unsafe, "storage.false-alarm", printable(*alarm));
+    if (const auto alarm = damage_->false_alarm())
+      end(Played::End::unsafe, clients::check_name(clients::AnomalyKind::false_alarm), printable(*alarm));
     if (cluster::Fields(step.call).flag("no_loss", false))
       forbid_losses(stage_.cluster(), judgement.anomalies);
     const std::optional<clients::Anomaly>& stored = judgement.of_storage;
     if (step.expect) {
       const std::string wanted = text_at(*step.expect, "error");
       const auto is_it = [&wanted](const clients::Anomaly& one) {
-        return check_id(one.kind) == check_id(wanted);
+        return clients::check_name(one.kind) == check_id(wanted);
       };
       if (std::ranges::any_of(judgement.anomalies, is_it)) {
         if (timeline_) timeline_->set_outcome(line_, wanted + ", as expected", false);
@@ -295,10 +292,10 @@ class Player {
       miss(step, "The history checker has not found " + wanted + ".", "");
     } else if (!judgement.anomalies.empty()) {
       const clients::Anomaly& first = judgement.anomalies.front();
-      end(Played::End::unsafe, "history." + first.kind,
+      end(Played::End::unsafe, clients::check_name(first.kind),
           printable(first.what) + (stored ? "\nThe storage agrees: " + printable(stored->what) : ""));
     } else if (stored) {
-      end(Played::End::unsafe, "storage." + stored->kind,
+      end(Played::End::unsafe, clients::check_name(stored->kind),
           printable(stored->what) + "\nAmong themselves clients agree.");
     }
   }
@@ -332,10 +329,7 @@ class Player {
       if (!rule.ok()) return miss(step, std::string(message_of(rule.status())), "invalid_argument");
       call = std::move(*rule);
     }
-    const object resolved = cluster::with_resolved_topics(cluster_, step.call);
-    witness_.see(resolved, cluster_);
-    damage_.see(resolved);
-    Background work{step.name, &step, line_, ++history_.last};
+    Background work{step.name, &step, line_};
     object answer = cluster::parse_answer(stage_.execute(call));
     if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget_troubles();
     if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
@@ -343,14 +337,12 @@ class Player {
       work.operation = pending->to_number<std::uint64_t>();
       if (!step.background) hear(step, work);
     } else {
-      take(work, std::move(answer));
+      work.answer = std::move(answer);
     }
     if (step.background) {
       background_.push_back(std::move(work));
     } else if (work.answer) {
       expect(step, line_, *work.answer);
-    } else {
-      note_result(step, work.begun, nullptr);
     }
   }
 
@@ -366,17 +358,10 @@ class Player {
     if (timeline_) timeline_->name_rule(rule.to_number<RuleId>(), name);
   }
 
-  void take(Background& work, object answer) {
-    note_result(*work.step, work.begun, &answer);
-    work.answer = std::move(answer);
-  }
-  void note_result(const Step& step, clients::History::Moment begun, const object* answer) {
-    witness_.see_result(cluster::with_resolved_topics(cluster_, step.call), begun, answer, cluster_);
-  }
   // Takes the answer when it is there by now.
   void look_for_answer(Background& work) {
     if (work.answer || !stage_.answered(work.operation)) return;
-    take(work, cluster::parse_answer(stage_.query(object{{"get", "operation"}, {"id", work.operation}})));
+    work.answer = cluster::parse_answer(stage_.query(object{{"get", "operation"}, {"id", work.operation}}));
   }
   // Waits for the answer, as long as `step` says.
   void hear(const Step& step, Background& work) {
@@ -499,9 +484,8 @@ class Player {
   Stage& stage_;
   cluster::Cluster& cluster_;
   clients::History& history_;
-  Witness witness_;
-  const bool has_judge_ = std::ranges::count(scenario_.steps, "judge", &Step::word) > 0;
-  DamageWatch damage_{cluster_};
+  std::optional<check::Witness> witness_;  // Only a scenario with a judge has these two.
+  std::optional<DamageWatch> damage_;
   DurationNs longest_delay_ns_ = 0;  // of all rules so far
   std::unique_ptr<Timeline> timeline_;
   // The diagnosis needs the events of groups and transactions, which `timeline_` leaves out.
@@ -526,8 +510,7 @@ cluster::ClusterOptions simulated_options(const Scenario& scenario) {
                      step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
     // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
     options.registry = options.registry || loads || step.word().find("registry") != std::string::npos ||
-                       text_at(step.call, "path").starts_with("/kafka") ||
-                       text_at(step.call, "point").starts_with("registry") ||
+                       text_at(step.call, "path").starts_with("/kafka") || has_rule_for_registry(step) ||
                        text_at(step.call, "from") == "registry" || text_at(step.call, "to") == "registry";
   }
   return options;

@@ -6,12 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "harness/check/judge/gaps.h"
+#include "harness/check/history/gaps.h"
 #include "harness/check/judge/stage.h"
 #include "harness/replay/scenario/scenario.h"
 #include "harness/replay/scenario/story.h"
 
 namespace wt::harness::scenario {
+
+using clients::Gap;
 
 struct Played {
   enum class End : std::uint8_t {

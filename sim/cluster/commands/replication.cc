@@ -3,6 +3,7 @@
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/controller_errors.h"
 #include "sim/controller/names.h"
+#include "sim/faults/observer.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -99,6 +100,9 @@ Result<ElectedLeader> elect_leader(const Context& context, const ElectRequest& r
   controller::ElectLeaders election;
   election.type = request.unclean ? controller::ElectionType::unclean : controller::ElectionType::preferred;
   election.partitions.emplace().push_back({controller::kafka_topic_name(request.topic), request.partition});
+  if (request.unclean)
+    observe(context.cluster.kernel(), {Intervention::Kind::elect_uncleanly,
+                                       controller::kafka_topic_name(request.topic), request.partition});
   const Pending<ElectedLeader> pending(context);
   context.cluster.elect_leaders(
       election, [pending](const auto& response) { pending.finish(elected_leader(response)); });

@@ -11,6 +11,7 @@
 #include "sim/cluster/commands/open_transactions.h"
 #include "sim/cluster/recovery.h"
 #include "sim/controller/names.h"
+#include "sim/faults/observer.h"
 #include "sim/kafka/groups/options.h"
 #include "sim/pulsar/topics/clearing.h"
 
@@ -61,7 +62,13 @@ Task<void> clear(Process& leader, pulsar::Topics* topics, std::shared_ptr<broker
 class Reset {
  public:
   explicit Reset(const Context& context)
-      : cluster_(context.cluster), deadline_ns_(saturating_add(cluster_.kernel().now(), kPatience_ns)) {}
+      : cluster_(context.cluster), deadline_ns_(saturating_add(cluster_.kernel().now(), kPatience_ns)) {
+    report(Intervention::Kind::reset);
+  }
+
+  void report(Intervention::Kind kind) const {
+    observe(cluster_.kernel(), {.kind = kind, .number = first_step_});
+  }
 
   // Starts whatever can be started now, and returns whether everything is done.
   bool step() {
@@ -130,6 +137,7 @@ class Reset {
 
   Cluster& cluster_;
   TimeNs deadline_ns_;
+  std::int64_t first_step_ = static_cast<std::int64_t>(cluster_.kernel().steps());
   std::optional<OpenTransactions> transactions_;
   std::optional<GroupLeftovers> groups_;
   std::vector<std::shared_ptr<Clearing>> open_;
@@ -144,6 +152,7 @@ Task<void> finish_later(Process& process, std::shared_ptr<Reset> work,
     frozen_polls = process.now() == before_ns ? frozen_polls + 1 : 0;
     done = work->step();
   }
+  if (done) work->report(Intervention::Kind::reset_done);
   pending->finish(done ? Result<Nothing>(Nothing()) : work->failure());
   process.kernel().kill(process.id());
 }
@@ -165,7 +174,10 @@ Result<Nothing> reset(const Context& context, const Nothing&) {
     if (done) break;
     done = work->step();
   }
-  if (done) return run_ready(context);
+  if (done) {
+    work->report(Intervention::Kind::reset_done);
+    return run_ready(context);
+  }
   const auto pending = std::make_shared<const Pending<Nothing>>(context);
   Process& process = context.cluster.kernel().create_process("reset");
   process.spawn(finish_later(process, work, pending));

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/faults/point.h"
+#include "sim/faults/points.h"
 #include "sim/formats/error_code.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/handlers/command_fields.h"
@@ -13,7 +14,7 @@ namespace wt::cluster::commands {
 std::optional<std::string> api_name_at(std::string_view point, std::int64_t api_key) {
   if (!std::in_range<std::int16_t>(api_key)) return std::nullopt;
   const auto key = static_cast<std::int16_t>(api_key);
-  if (point.starts_with("pulsar.")) {
+  if (point_speaks(point, FaultProtocol::pulsar)) {
     if (const pulsar::CommandInfo* const known = pulsar::find_command(std::int32_t{key})) return known->name;
   } else if (const kafka::ApiSpec* const api = kafka::find_api(key)) {
     return api->name;
@@ -24,7 +25,8 @@ std::optional<std::string> api_name_at(std::string_view point, std::int64_t api_
 std::optional<std::string> error_name_at(std::string_view point, std::int64_t error_code) {
   if (error_code >= kFirstPulsarError && error_code < kFirstPulsarError + std::ssize(pulsar::kErrorNames))
     return std::string(pulsar::kErrorNames[static_cast<std::size_t>(error_code - kFirstPulsarError)]);
-  if (point.starts_with("registry.") || !std::in_range<std::int16_t>(error_code)) return std::nullopt;
+  if (point_speaks(point, FaultProtocol::registry) || !std::in_range<std::int16_t>(error_code))
+    return std::nullopt;
   const auto error = static_cast<ErrorCode>(error_code);
   if (error_from_name(error_name(error)) != error) return std::nullopt;
   return std::string(error_name(error));

@@ -7,6 +7,7 @@
 #include "sim/cluster/commands/shorthands.h"
 #include "sim/cluster/commands/unmatchable_rules.h"
 #include "sim/controller/names.h"
+#include "sim/faults/points.h"
 #include "sim/kafka/wire/error_code.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/wire/command_types.h"
@@ -149,19 +150,19 @@ StatusOr<FaultStep> to_fault_step(const std::string& point, const RuleStep& step
     return wrong_rule("There is no action '" + step.action +
                       "'. GET /v1/points lists the actions of each point." + action_hint(step.action));
   const bool responds = *action == FaultAction::answer || *action == FaultAction::answer_after;
-  const bool is_pulsar = point.starts_with("pulsar.");
+  const bool is_pulsar = point_speaks(point, FaultProtocol::pulsar);
   if (is_pulsar && responds && step.error_code != 0 && step.error_code < kFirstPulsarError)
     return wrong_rule(
         "At Pulsar's fault points the error must be the name of a Pulsar error, such as ServiceNotReady.");
   if (!is_pulsar && step.error_code >= kFirstPulsarError)
     return wrong_rule("A Pulsar error needs one of the fault points 'pulsar.command.*'.");
-  if (step.error_code > kMaxKafkaError && !is_pulsar && !point.starts_with("registry."))
+  if (step.error_code > kMaxKafkaError && !is_pulsar && !point_speaks(point, FaultProtocol::registry))
     return wrong_rule("The code of a Kafka error is at most " + std::to_string(kMaxKafkaError) + ".");
   const auto is_between = [&step](int low, int high) {
     return step.error_code >= low && step.error_code <= high;
   };
-  if (point.starts_with("registry.") && responds && step.error_code != 0 && !is_between(400, 599) &&
-      !is_between(40'000, kMaxRegistryError))
+  if (point_speaks(point, FaultProtocol::registry) && responds && step.error_code != 0 &&
+      !is_between(400, 599) && !is_between(40'000, kMaxRegistryError))
     return wrong_rule(
         "An error of the schema registry is an HTTP status from 400 to 599, or a code such as 50001.");
   return FaultStep{*action, step.error_code, step.delay_us * kMicrosecond_ns};
@@ -170,7 +171,8 @@ StatusOr<FaultStep> to_fault_step(const std::string& point, const RuleStep& step
 void set_filters(const RuleFilters& filters, FaultRule& rule) {
   // At the schema registry the filter names a subject, which is no topic name.
   const std::string topic = filters.topic.value_or("");
-  rule.topic = rule.point.starts_with("registry.") ? topic : controller::kafka_topic_name(topic);
+  rule.topic =
+      point_speaks(rule.point, FaultProtocol::registry) ? topic : controller::kafka_topic_name(topic);
   rule.client_id = filters.client_id.value_or("");
   rule.group = filters.group.value_or("");
   rule.transactional_id = filters.transactional_id.value_or("");
@@ -182,7 +184,8 @@ void set_filters(const RuleFilters& filters, FaultRule& rule) {
 
 // Rejects a rule that no command of its type could match.
 Status check_pulsar_command(const FaultRule& rule) {
-  if (!rule.point.starts_with("pulsar.command.") || !rule.api_key) return ok_status();
+  if (!point_serves(rule.point, FaultProtocol::pulsar, FaultRequest::any) || !rule.api_key)
+    return ok_status();
   const pulsar::CommandInfo* const command = pulsar::find_command(*rule.api_key);
   if (command == nullptr) return ok_status();
   const std::string name = std::string("The Pulsar command ") + command->name;
@@ -206,7 +209,7 @@ Status check_pulsar_command(const FaultRule& rule) {
 }
 
 Status check_pulsar_transaction(const FaultRule& rule) {
-  if (!rule.point.starts_with("pulsar.") || rule.transactional_id.empty() ||
+  if (!point_speaks(rule.point, FaultProtocol::pulsar) || rule.transactional_id.empty() ||
       pulsar::TxnId::parse(rule.transactional_id))
     return ok_status();
   return wrong_rule("The rule can never match, because the id of a Pulsar transaction has the form (0,5).");
@@ -216,9 +219,9 @@ Status check_pulsar_transaction(const FaultRule& rule) {
 Status check_protocol(const json::object& fields) {
   const std::string_view point = view(fields.at("point").as_string());
   const json::value* const api = fields.if_contains("api");
-  if (point.starts_with("pulsar.command.") && api != nullptr && api->is_string())
+  if (point_serves(point, FaultProtocol::pulsar, FaultRequest::any) && api != nullptr && api->is_string())
     return wrong_rule("The filter 'api' names a Kafka API. Pulsar's fault points take 'command'.");
-  if (fields.contains("command") && !point.starts_with("pulsar."))
+  if (fields.contains("command") && !point_speaks(point, FaultProtocol::pulsar))
     return wrong_rule("The filter 'command' needs one of the fault points 'pulsar.command.*'.");
   return ok_status();
 }

@@ -6,6 +6,7 @@
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/controller/names.h"
+#include "sim/faults/observer.h"
 #include "sim/formats/crc32c.h"
 #include "sim/stream/keys.h"
 #include "sim/stream/records.h"
@@ -317,6 +318,8 @@ Result<Nothing> damage(const Context& context, const DamageRequest& request) {
         "Nothing can be damaged, because " +
         (stored.problem.empty() ? "the partition has no stream in shared storage" : stored.problem) + ".");
   }
+  observe(cluster.kernel(),
+          {Intervention::Kind::damage, controller::kafka_topic_name(request.topic), key->partition});
   if (request.what == "foreign_writer") return add_foreign_writer(context, request, *key);
   if (const auto failure = Damager(cluster, *stored.head, *stored.binding).apply(request)) return *failure;
   return run_ready(context);

@@ -1,6 +1,7 @@
 // The commands for topics and configs.
 #include "absl/strings/numbers.h"
 #include "sim/broker/settings.h"
+#include "sim/clients/history.h"
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/compaction.h"
 #include "sim/cluster/commands/controller_errors.h"
@@ -9,6 +10,7 @@
 #include "sim/cluster/replication.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/faults/observer.h"
 #include "sim/kafka/handlers/partition_errors.h"
 #include "sim/pulsar/topics/clearing.h"
 #include "sim/pulsar/topics/topic_properties.h"
@@ -97,6 +99,13 @@ Result<CreatedTopic> created_topic(const StatusOr<controller::CreateTopics::Resp
   return CreatedTopic{result.name, result.topic_id.text(), result.partitions, result.replication_factor};
 }
 
+using TopicChange = clients::History::Change;
+
+template <class Response>
+bool is_confirmed(const StatusOr<Response>& response) {
+  return response.ok() && response->results.front().error.ok();
+}
+
 Result<CreatedTopic> create_topic(const Context& context, const CreateTopicRequest& request) {
   if (request.client)
     return run_operation<CreatedTopic>(context, *request.client, request, &create_topic_operation);
@@ -122,8 +131,12 @@ Result<CreatedTopic> create_topic(const Context& context, const CreateTopicReque
   if (request.deduplication)
     topic.properties[std::string(controller::kPolicyProperty) + "deduplicationEnabled"] = "true";
   const Pending<CreatedTopic> pending(context);
-  context.cluster.create_topic(creation,
-                               [pending](const auto& response) { pending.finish(created_topic(response)); });
+  const auto confirm = clients::begin_changes(
+      context.clients.history(), {{TopicChange::Kind::create_topic, {topic.name, 0}, request.partitions}});
+  context.cluster.create_topic(creation, [pending, confirm](const auto& response) {
+    if (is_confirmed(response)) confirm();
+    pending.finish(created_topic(response));
+  });
   return pending.settle();
 }
 
@@ -159,9 +172,14 @@ Result<Nothing> delete_topic(const Context& context, const DeleteTopicRequest& r
     return run_operation<Nothing>(context, *request.client, request, &delete_topic_operation);
   controller::DeleteTopics deletion;
   deletion.topics.emplace_back().name = controller::kafka_topic_name(request.name);
+  observe_deletion(context.cluster.kernel(), deletion);
   const Pending<Nothing> pending(context);
-  context.cluster.delete_topic(deletion,
-                               [pending](const auto& response) { pending.finish(only_result(response)); });
+  const auto confirm = clients::begin_changes(
+      context.clients.history(), {{TopicChange::Kind::delete_topic, {*deletion.topics.front().name, 0}}});
+  context.cluster.delete_topic(deletion, [pending, confirm](const auto& response) {
+    if (is_confirmed(response)) confirm();
+    pending.finish(only_result(response));
+  });
   return pending.settle();
 }
 
@@ -211,8 +229,14 @@ Result<Nothing> clear_topic(const Context& context, const ClearTopicRequest& req
   }
   if (!tasks->parts.front().partition->settings().segments.deletable)
     return invalid("The topic '" + topic + "' cannot be cleared, because its cleanup.policy lacks 'delete'.");
-  const auto respond = [](const ClearTasks& ended) -> Result<Nothing> {
+  std::vector<TopicChange> claims;
+  for (const ClearPart& part : tasks->parts)
+    claims.push_back(
+        {TopicChange::Kind::delete_records, {topic, part.index}, part.partition->high_watermark()});
+  const auto confirm = clients::begin_changes(context.clients.history(), claims);
+  const auto respond = [confirm](const ClearTasks& ended) -> Result<Nothing> {
     if (!ended.error.empty()) return invalid(ended.error);
+    confirm();
     const auto left = std::ranges::find_if(ended.parts, &ClearPart::has_uncommitted);
     if (left == ended.parts.end()) return Nothing();
     return Failure{"unavailable",
@@ -252,15 +276,21 @@ Result<Nothing> set_configs(const Context& context, const SetConfigsRequest& req
   resource.name = of_topic ? controller::kafka_topic_name(*request.name) : request.name.value_or("");
   resource.type = static_cast<std::int8_t>(of_topic ? controller::ConfigResourceType::topic
                                                     : controller::ConfigResourceType::broker);
+  std::vector<TopicChange> claims;
   for (const auto& [key, setting] : request.configs.entries) {
     controller::IncrementalAlterConfigs::Op& op = resource.ops.emplace_back();
     op.key = key;
     op.op = static_cast<std::int8_t>(setting.value ? controller::AlterOp::set : controller::AlterOp::remove);
     if (setting.value) op.value = setting.value->text();
+    if (setting.value && of_topic)
+      claims.push_back({TopicChange::Kind::set_config, {resource.name, 0}, -1, key, setting.value->text()});
   }
   const Pending<Nothing> pending(context);
-  context.cluster.alter_configs(change,
-                                [pending](const auto& response) { pending.finish(only_result(response)); });
+  const auto confirm = clients::begin_changes(context.clients.history(), claims);
+  context.cluster.alter_configs(change, [pending, confirm](const auto& response) {
+    if (is_confirmed(response)) confirm();
+    pending.finish(only_result(response));
+  });
   return pending.settle();
 }
 

@@ -55,11 +55,10 @@ Status check_api_filters(const json::object& fields, std::int64_t key) {
 
 // At these points a name comes straight from a request, so it need not be that of a topic.
 bool sees_any_name(std::string_view point) {
-  constexpr std::string_view kPrefixes[] = {
-      "kafka.request.", "kafka.produce.received", "pulsar.command.", "registry.", "group.", "share.", "txn."};
-  return point.find('*') != std::string_view::npos ||
-         std::ranges::any_of(kPrefixes,
-                             [point](std::string_view prefix) { return point.starts_with(prefix); });
+  return point.find('*') != std::string_view::npos || holds_at(point, [](const FaultPoint& one) {
+           return one.request == FaultRequest::any || one.phase == FaultPhase::received ||
+                  one.component == FaultComponent::groups || one.component == FaultComponent::transactions;
+         });
 }
 
 // Only Pulsar's full names may have other characters than Kafka's, and a pattern may match one of those.
@@ -77,14 +76,12 @@ bool is_newer_than_profile(const ClusterOptions& options, std::int16_t api_key) 
 
 // Returns which part of a cluster would pass the point, if this cluster lacks it, or else an empty string.
 std::string missing_part(const ClusterOptions& options, std::string_view point) {
-  constexpr std::string_view kOfFollowers[] = {"replica.fetch", "replica.appended", "replica.truncated",
-                                               "isr.alter.call"};
-  if (options.bookies == 0 && (point.starts_with("ledgers.") || point.starts_with("offload.")))
+  if (options.bookies == 0 && point_needs(point, FaultNeed::bookies))
     return "the cluster has no bookies; use --bookies and a storage profile with BookKeeper";
-  if (point.starts_with("kafka.sasl.") && !options.security.sasl()) return "no listener uses SASL";
-  if (options.brokers == 1 && std::ranges::count(kOfFollowers, point) > 0)
+  if (point_needs(point, FaultNeed::sasl) && !options.security.sasl()) return "no listener uses SASL";
+  if (options.brokers == 1 && find_fault_point(point) != nullptr && point_needs(point, FaultNeed::followers))
     return "a single broker has no followers";
-  if (point.starts_with("share.") && is_newer_than_profile(options, kShareFetchApiKey))
+  if (point_needs(point, FaultNeed::share_groups) && is_newer_than_profile(options, kShareFetchApiKey))
     return "the profile " + options.profile + " has no share groups";
   return "";
 }
@@ -98,7 +95,7 @@ std::string missing_target(const ClusterOptions& options, const FaultRule& rule)
   if (std::string part = missing_part(options, rule.point); !part.empty()) return part;
   if (std::ranges::count(rule.topic, '*') > 1)
     return "only the first * of the topic filter stands for any text";
-  if (options.replicated && rule.point.starts_with("metadata.")) {
+  if (options.replicated && point_lies_in(rule.point, FaultComponent::metadata_store)) {
     const bool needs_partition =
         does(FaultAction::crash_leader) || does(FaultAction::move_leader) || rule.names_partitions();
     if (needs_partition || !options.registry)
@@ -108,7 +105,7 @@ std::string missing_target(const ClusterOptions& options, const FaultRule& rule)
     return "nothing is left to wait for at the end of the activation; use 'activation.verified'";
   if (!rule.api_key) return "";
   if (const pulsar::CommandInfo* const command = pulsar::find_command(*rule.api_key);
-      command != nullptr && rule.point.starts_with("pulsar.command.")) {
+      command != nullptr && point_serves(rule.point, FaultProtocol::pulsar, FaultRequest::any)) {
     const std::string name = std::string("the Pulsar command ") + command->name;
     if (does(FaultAction::move_leader) && !pulsar::traits_of(*command).names_topic)
       return name + " names no topic";
@@ -119,7 +116,7 @@ std::string missing_target(const ClusterOptions& options, const FaultRule& rule)
       return name + " comes before any consumer";
   }
   const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(*rule.api_key));
-  if (api == nullptr || !rule.point.starts_with("kafka.request.")) return "";
+  if (api == nullptr || !point_serves(rule.point, FaultProtocol::kafka, FaultRequest::any)) return "";
   const std::string request = std::string("a request of the API ") + api->name;
   if (is_newer_than_profile(options, api->key))
     return "the profile " + options.profile + " has no API " + api->name;
@@ -151,9 +148,10 @@ Status check_matchable(const json::object& fields) {
   }
   const std::int64_t* const key = number("api_key");
   if (key == nullptr) return ok_status();
-  if (point.starts_with("kafka.produce.") && *key != kProduceKey)
+  if (point_serves(point, FaultProtocol::kafka, FaultRequest::produce) && *key != kProduceKey)
     return never("only Produce requests pass the point '" + point + "'");
-  return point.starts_with("kafka.request.") ? check_api_filters(fields, *key) : ok_status();
+  return point_serves(point, FaultProtocol::kafka, FaultRequest::any) ? check_api_filters(fields, *key)
+                                                                      : ok_status();
 }
 
 Status check_broker_filter(const Cluster& cluster, const FaultRule& rule) {
@@ -163,7 +161,8 @@ Status check_broker_filter(const Cluster& cluster, const FaultRule& rule) {
   if (!rule.broker || *rule.broker == -1 || *rule.broker == registry::kFaultActor ||
       cluster.has_broker(*rule.broker))
     return ok_status();
-  if (first_controller_port(cluster.options()) && rule.point.starts_with("kafka.request.") &&
+  if (first_controller_port(cluster.options()) &&
+      point_serves(rule.point, FaultProtocol::kafka, FaultRequest::any) &&
       cluster.controllers().check_id(*rule.broker).ok())
     return ok_status();
   // Earlier releases armed such rules, and the ids of later rules in their recordings depend on that.

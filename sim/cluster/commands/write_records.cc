@@ -185,6 +185,7 @@ Task<void> write_part(std::shared_ptr<WriteTasks> tasks, std::size_t at) {
   WritePart& part = tasks->parts[at];
   broker::AdmissionOptions admission;
   admission.all_in_sync = true;
+  admission.writer = broker::Writer::command;
   const broker::ProduceResult result = co_await part.partition->produce(part.batch, admission);
   if (result.refusal != broker::Refusal::none) {
     const bool bad_batch = result.refusal == broker::Refusal::bad_batch;

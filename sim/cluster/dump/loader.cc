@@ -14,6 +14,7 @@
 #include "sim/cluster/dump/steps.h"
 #include "sim/cluster/replication.h"
 #include "sim/controller/names.h"
+#include "sim/faults/observer.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/options.h"
 #include "sim/kernel/leniency.h"
@@ -235,8 +236,12 @@ class Loader : public std::enable_shared_from_this<Loader> {
       steps_.add("the controller", [this, &change] { return start_change(change); });
     steps_.add({}, [this] {
       known_offset_ = cluster_.image()->end_offset();
+      for (const registry::Change& change : registry_) report_loaded(change);
       apply_to_registry(cluster_, registry_);
-      for (const PulsarSchemas& schemas : pulsar_schemas_) store_pulsar_schemas(cluster_, schemas);
+      for (const PulsarSchemas& schemas : pulsar_schemas_) {
+        observe(cluster_.kernel(), {Intervention::Kind::change_schemas, schemas.topic});
+        store_pulsar_schemas(cluster_, schemas);
+      }
       return true;
     });
     for (auto first = contents_.logs.begin(); first != contents_.logs.end();) {
@@ -253,6 +258,14 @@ class Loader : public std::enable_shared_from_this<Loader> {
     last_change_ = end_of_restart(contents_);
     steps_.add("the controller", [this] { return start_change(last_change_); });
     steps_.add("the leaders of the loaded partitions", [this] { return cluster_.settled(); });
+  }
+
+  void report_loaded(const registry::Change& change) {
+    if (const auto* const version = std::get_if<registry::VersionChange>(&change))
+      observe(cluster_.kernel(), {.kind = Intervention::Kind::load_registry, .name = version->subject});
+    if (std::holds_alternative<registry::ConfigChange>(change) ||
+        std::holds_alternative<registry::ModeChange>(change))
+      observe(cluster_.kernel(), {Intervention::Kind::load_registry});
   }
 
   // Clients that have stayed up may repeat what these logs end with.
@@ -311,6 +324,8 @@ class Loader : public std::enable_shared_from_this<Loader> {
   bool start_change(const MetadataChange& change) {
     broker::Broker* const broker = any_broker();
     if (broker == nullptr) return false;
+    if (const auto* const deletion = std::get_if<controller::DeleteTopics>(&change.request))
+      observe_deletion(cluster_.kernel(), *deletion);
     steps_.start(broker->process(),
                  [self = shared_from_this(), broker, &change] { return send_change(*broker, change); });
     return true;
@@ -338,6 +353,9 @@ class Loader : public std::enable_shared_from_this<Loader> {
   bool start_commit(OffsetLines lines) {
     const std::int32_t id = coordinator_of(lines.front().line.group);
     if (id < 0 || cluster_.broker(id)->image().end_offset() < known_offset_) return false;
+    for (const auto& [number, line] : lines)
+      observe(cluster_.kernel(),
+              {Intervention::Kind::set_offset, line.topic, line.partition, line.offset, line.group});
     steps_.start(cluster_.broker(id)->process(), [self = shared_from_this(), id, lines] {
       return commit_lines(*self->cluster_.group_coordinator(id), self->cluster_.image(), lines);
     });

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/broker/interventions.h"
 #include "sim/cluster/dump/pulsar_lines.h"
 #include "sim/cluster/dump/steps.h"
 #include "sim/controller/names.h"
@@ -71,7 +72,7 @@ Task<Status> append_entries(broker::Partition& partition, std::vector<formats::E
     }
     const std::int64_t offset = group.front().header.base_offset;
     if (partition.log_end_offset() != offset) co_return not_now(partition, "a client writes to it");
-    const broker::ProduceResult result = co_await partition.append(group);
+    const broker::ProduceResult result = co_await partition.append(group, broker::Writer::load);
     if (result.refusal != broker::Refusal::none) co_return status_of(partition, result.refusal);
     if (result.base_offset != offset) co_return not_now(partition, "a client writes to it");
     std::int64_t ordinal = result.base_ordinal;
@@ -101,6 +102,7 @@ Task<StatusOr<std::vector<SubscriptionPtr>>> open_subscriptions(Cluster& cluster
   const pulsar::TopicPtr topic = std::get<pulsar::TopicPtr>(found);
   for (const Numbered<SubscriptionLine>& given : log.subscriptions()) {
     if (!topic->is_open()) co_return not_now(partition, "its leader has changed");
+    broker::observe_move(partition, given.line.subscription);
     SubscriptionPtr subscription = topic->find(given.line.subscription);
     if (subscription == nullptr)
       subscription = topic->create_durable(given.line.subscription, partition.ordinals().end, {});
@@ -174,6 +176,7 @@ Task<Status> load_log(Cluster& cluster, const PartitionName& name, StagedLog& lo
   co_await partition->settled();
 
   if (was_empty && log.has_offsets()) {
+    broker::observe_in(*partition, Intervention::Kind::delete_records, start_offset);
     const broker::Refusal trimmed = co_await partition->delete_before(start_offset);
     status = status_of(*partition, trimmed);
   }

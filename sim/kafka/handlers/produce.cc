@@ -257,6 +257,7 @@ class Parts {
         api_key_(context.request.api->key),
         version_(context.version()),
         connection_(context.connection.id),
+        correlation_id_(context.request.header.correlation_id),
         all_in_sync_(context.body<ProduceRequest>().acks == -1),
         is_one_way_(context.body<ProduceRequest>().acks == 0),
         meets_rules_(context.broker.rules().armed(FaultPath::kafka)),
@@ -291,6 +292,7 @@ class Parts {
   const std::int16_t api_key_;
   const Version version_;
   const ConnectionId connection_;
+  const std::int32_t correlation_id_;
   const bool all_in_sync_;
   const bool is_one_way_;
   const bool meets_rules_;
@@ -341,6 +343,9 @@ Task<void> Parts::append_to_log(ProducePart& part) {
   if (!instead) {
     broker::AdmissionOptions admission;
     admission.client_id = client_id_;
+    admission.writer = broker::Writer::client;
+    admission.connection = connection_;
+    admission.correlation_id = correlation_id_;
     admission.all_in_sync = all_in_sync_;
     admission.guard = part.guard;
     admission.replication_timeout_ns = timeout_ns_;
@@ -545,6 +550,9 @@ bool ProduceNow::is_possible() const {
 Slice ProduceNow::carry_out(ConnectionId connection, ByteWriter& scratch) {
   broker::AdmissionOptions admission;
   admission.client_id = request_.client_id;
+  admission.writer = broker::Writer::client;
+  admission.connection = connection;
+  admission.correlation_id = request_.correlation_id;
   admission.all_in_sync = request_.acks == -1;
   if (admission.all_in_sync) broker_.process().kernel().skip_event();  // of its deadline
   const broker::ProduceResult result = found_.partition->produce_now(request_.records, admission);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/broker/broker.h"
+#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/faults/corruption.h"
 #include "sim/kafka/faults/partial_answer.h"
@@ -498,6 +499,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     co_return error_reply(context, ErrorCode::kUnsupportedVersion);
   }
   Reply reply;
+  if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_request(context);
   Handler inner = broker_.image().quotas().empty() ? handler : &run_within_quotas;
   if (needs_active_controller(context)) inner = &refuse_as_standby;
   if (service_.options().authorizer) {

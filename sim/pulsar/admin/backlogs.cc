@@ -1,5 +1,6 @@
 #include "sim/pulsar/admin/backlogs.h"
 
+#include "sim/broker/interventions.h"
 #include "sim/controller/names.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
@@ -33,6 +34,8 @@ Task<http::Response> truncate_topic(Admin& admin, const Call& call) {
   const TopicPtr& topic = std::get<TopicPtr>(opened);
   const std::int64_t end = topic->start_ordinal(InitialPosition::latest);
   const std::int64_t end_offset = topic->shared_partition()->high_watermark();
+  broker::observe_in(*topic->shared_partition(), Intervention::Kind::delete_records, end_offset);
+  broker::observe_move(*topic->shared_partition(), "");
   // The compacted copy outlives the log, and only this subscription names it.
   if (const std::shared_ptr<Subscription> holder = topic->find(std::string(kCompactionSubscription))) {
     holder->cursor().set_copy(std::nullopt);
@@ -89,6 +92,7 @@ Task<http::Response> expire_to_id(Admin& admin, const Call& call) {
                         given["entryId"] == std::to_string(*ordinal);
   // A real broker reads "excluded" as one position further.
   const std::int64_t further = is_named ? 1 + (given["excluded"] == "true" ? 1 : 0) : 0;
+  broker::observe_move(*topic->shared_partition(), subscription->name());
   subscription->expire(std::min(*ordinal + further, topic->start_ordinal(InitialPosition::latest)));
   const bool durable = co_await subscription->cursor().saved();
   co_return durable ? done() : moved_away();

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/faults/observer.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
@@ -97,6 +98,7 @@ Task<http::Response> upload_schema(Admin& admin, const Call& call) {
   SchemaRequest request;
   request.owner = owner_of(admin, call);
   request.schema = std::move(**schema);
+  observe(admin.process().kernel(), {Intervention::Kind::change_schemas, request.owner});
   const StatusOr<std::optional<std::int64_t>> version = co_await admin.schemas().admit(request);
   if (!version.ok()) co_return schema_error(version.status());
   co_return json_reply(R"({"version":)" + version_reply(version->value()).body + "}");
@@ -141,9 +143,15 @@ Task<http::Response> find_schema_version(Admin& admin, const Call& call) {
 Task<http::Response> delete_schemas(Admin& admin, const Call& call) {
   if (std::optional<http::Response> refusal = refuse_change(admin, call)) co_return std::move(*refusal);
   const auto deletion = call.flag("force") ? SchemaStore::Deletion::forced : SchemaStore::Deletion::ordinary;
-  const StatusOr<std::int64_t> number = co_await admin.schemas().remove(owner_of(admin, call), deletion);
-  if (!number.ok()) co_return schema_error(number.status());
-  co_return version_reply(*number);
+  const Kernel& kernel = admin.process().kernel();
+  const std::string owner = owner_of(admin, call);
+  if (call.flag("force")) observe(kernel, {Intervention::Kind::change_schemas, owner});
+  const std::size_t observed =
+      kernel.observer() == nullptr ? 0 : kernel.observer()->on_schema_deletion(owner);
+  const StatusOr<std::int64_t> number = co_await admin.schemas().remove(owner, deletion);
+  http::Response response = number.ok() ? version_reply(*number) : schema_error(number.status());
+  if (Observer* const observer = kernel.observer()) observer->on_response(observed, response);
+  co_return response;
 }
 
 constexpr Route kSchemaRoutes[] = {

@@ -1,4 +1,5 @@
 // Subscriptions of a topic: made, removed, moved to another position.
+#include "sim/broker/interventions.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
@@ -102,6 +103,7 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
   }
   trace_subscription(admin.process(), topic->shared_partition()->identity(), name);
   admin.process().trace("pulsar.subscription.seeks"_label, mark);
+  broker::observe_move(*topic->shared_partition(), name);
   const SubscriptionPtr subscription = topic->create_durable(name, mark, properties);
   const bool durable = co_await topic->hold(subscription);
   co_return durable ? done() : moved_away();
@@ -115,6 +117,7 @@ Task<http::Response> delete_subscription(Admin& admin, const Call& call) {
   if (subscription == nullptr) co_return not_found(call);
   if (!subscription->consumers().empty() && !call.flag("force"))
     co_return refuse(412, "Subscription has active connected consumers");
+  broker::observe_move(*topic->shared_partition(), subscription->name());
   const bool removed = co_await topic->remove(subscription);
   co_return removed ? done() : moved_away();
 }
@@ -143,6 +146,7 @@ Task<Opened> open(Admin& admin, const Call& call) {
 Task<http::Response> skip_all(Admin& admin, const Call& call) {
   Opened opened = co_await open(admin, call);
   if (opened.refusal) co_return std::move(*opened.refusal);
+  broker::observe_move(*opened.topic->shared_partition(), opened.subscription->name());
   opened.subscription->pass(opened.topic->start_ordinal(InitialPosition::latest));
   http::Response response = co_await keep(opened.subscription);
   co_return response;
@@ -159,6 +163,7 @@ Task<http::Response> skip_some(Admin& admin, const Call& call) {
   for (std::int64_t left = *count; left > 0 && mark < end; ++mark) {
     if (!acks.is_acked(mark)) --left;
   }
+  broker::observe_move(*opened.topic->shared_partition(), opened.subscription->name());
   opened.subscription->pass(mark);
   http::Response response = co_await keep(opened.subscription);
   co_return response;
@@ -175,6 +180,7 @@ Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, st
   if (topic->is_open())
     warn_of_unexpired(admin.process().kernel(), *topic->shared_partition(),
                       std::max(kept, subscription->cursor().acks().mark()), before_ms);
+  broker::observe_move(*topic->shared_partition(), subscription->name());
   constexpr std::int64_t kLongBacklog = 1000;
   co_return subscription->expire(kept) ||
       subscription->backlog() >= (subscription->consumers().empty() ? 1 : kLongBacklog);
@@ -220,6 +226,7 @@ Task<http::Response> expire_all(Admin& admin, const Call& call) {
 // Who is served by the subscription comes back, and begins at the new position.
 Task<http::Response> reset_to(const Opened& opened, std::int64_t ordinal, const AckSet& left) {
   if (opened.subscription->is_closed()) co_return moved_away();  // while the position was looked for
+  broker::observe_move(*opened.topic->shared_partition(), opened.subscription->name());
   opened.subscription->disconnect_served();
   opened.subscription->reset(ordinal, left);
   const bool durable = co_await opened.topic->hold(opened.subscription);

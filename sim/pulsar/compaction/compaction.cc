@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/broker/interventions.h"
 #include "sim/faults/points.h"
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_entry.h"
@@ -154,6 +155,7 @@ Task<bool> Compaction::compact(TopicPtr topic) {
   co_await rules_.at(process_, copied);
   if (holder->is_closed()) co_return false;
 
+  broker::observe_in(*topic->shared_partition(), Intervention::Kind::replace_copy);
   holder->cursor().set_copy(name);
   holder->pass(end.ordinal);
   holder->cursor().save();
@@ -162,6 +164,7 @@ Task<bool> Compaction::compact(TopicPtr topic) {
     co_await topic->check_ownership();
     co_return false;
   }
+  broker::observe_in(*topic->shared_partition(), Intervention::Kind::copy_replaced);
   process_.trace("pulsar.compacted"_label, process_.traced(topic->name()), end.ordinal, parts.size());
   const FaultSite activated = site("pulsar.compaction.activated"_point, *topic);
   co_await rules_.at(process_, activated);

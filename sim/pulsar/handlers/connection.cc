@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/faults/observer.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/probe.h"
 #include "sim/kernel/refusals.h"
@@ -136,6 +137,9 @@ Task<bool> Connection::take(Slice bytes) {
   if (CommandOutcomes::is_remembered(type)) outcomes_.expect(subject_of(fields_of(*frame)));
   if (CommandWatcher* const watcher = server_.watcher())
     watcher->on_command(subject_of(fields_of(*frame)), *frame);
+  if (Observer* const observer = process_.kernel().observer();
+      observer != nullptr && server_.broker().streams().is_external(stream_.id()))
+    observer->on_pulsar_command(subject_of(fields_of(*frame)), *frame);
   if (needs_rules()) {
     const bool go_on = co_await take_with_rules(*frame);
     if (!go_on) co_return false;

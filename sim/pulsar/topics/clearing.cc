@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "sim/broker/interventions.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/topics/topics.h"
 #include "sim/stream/keys.h"
@@ -34,6 +35,7 @@ Task<bool> Topics::drop_compacted_copy(std::string kafka_name, std::int32_t part
 }
 
 Task<broker::Refusal> clear_partition(Topics* topics, std::shared_ptr<broker::Partition> partition) {
+  broker::observe_in(*partition, Intervention::Kind::delete_records, -1);
   constexpr std::int64_t kHighWatermark = -1;
   const broker::Refusal refusal = co_await partition->delete_before(kHighWatermark);
   if (refusal != broker::Refusal::none || topics == nullptr) co_return refusal;

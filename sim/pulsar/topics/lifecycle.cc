@@ -3,6 +3,7 @@
 #include <limits>
 #include <numeric>
 
+#include "sim/broker/interventions.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/formats/json/json_reader.h"
@@ -149,6 +150,7 @@ Task<void> Topics::delete_if_inactive(TopicPtr topic, std::string kafka_name) {
     if (topic->find(name) == subscription && subscription->consumers().empty())
       co_await topic->remove(subscription);
   }
+  broker::observe_in(*partition, Intervention::Kind::delete_records, now.second);
   co_await partition->delete_before(now.second);
   if (!topic->limits().inactive.with_partitioned || is_in_use(*topic, key)) co_return;
   // The next check must notice an append.
@@ -182,6 +184,7 @@ Task<void> Topics::mark_inactive(const Key& key, bool is_inactive) {
 Task<void> Topics::delete_topic(const Uuid& topic_id) {
   controller::DeleteTopics request;
   request.topics.emplace_back().topic_id = topic_id;
+  observe_deletion(process_.kernel(), request);
   [[maybe_unused]] const auto deleted = co_await broker_.follower().ask(request, kMinute_ns);
 }
 

@@ -18,7 +18,7 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 GROUPS = {
     "core": ["journal", "simulation", "timeline", "report", "control", "runner"],
     "host": ["system", "gateway", "config", "session"],
-    "check": ["history", "traffic", "oracle", "judge", ""],
+    "check": ["history", "traffic", "oracle", "witness", "judge", ""],
     "process": ["faults", "readers", "services", "shim", "supervisor"],
     "search": [""],
     "embed": ["http", "api", "agent", "refusals"],
@@ -33,7 +33,7 @@ HARNESS = [f"{group}/{folder}".rstrip("/") for group, folders in GROUPS.items() 
 HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
 ONLY = {"check/history": set(), "check/traffic": {"core/journal", "core/simulation"},
-        "check/oracle": {"check/traffic", "core/timeline"}}
+        "check/oracle": {"check/history", "check/traffic", "core/timeline"}}
 # It is a library of its own, which sees only this header of the other one.
 RDKAFKA = "frozen/rdkafka"
 RDKAFKA_PORT = "harness/campaign/client_port.h"

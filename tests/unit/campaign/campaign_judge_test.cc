@@ -1,6 +1,7 @@
 // The judge that ends each run of a campaign, and what a campaign says when it has shown nothing.
 #include <absl/strings/str_cat.h>
 
+#include "harness/campaign/run_tally.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "sim/clients/history.h"
 #include "tests/catch.h"
@@ -76,7 +77,7 @@ TEST_CASE("expect_exactly_once judges each incarnation of a deleted topic") {
   const sim::Result result = campaign.run_with(program, {});
   CAPTURE(faulty_round);
   CHECK(check_of(result) == (faulty_round < 0 ? "" : anomaly));
-  CHECK(result.notes.empty());
+  CHECK_THAT(result.report(), !Catch::Contains("does not cover"));
 }
 
 TEST_CASE("a campaign says that SASL keeps its judge out") {
@@ -116,17 +117,97 @@ TEST_CASE("an error that a rule has forged is a note and no failure") {
   CHECK_THAT(result.report(), Catch::Contains("despite history.refused-read, because a rule has forged"));
 }
 
-TEST_CASE("a campaign says that Pulsar's admin API has turned its models off") {
-  const std::string method = GENERATE("GET", "DELETE");
-  const auto program = [&method](sim::Run& run) {
-    sim::Producer(run).send("orders", "tea");
-    run.cluster().execute(R"({"do":"pulsar_admin_request","method":")" + method +
-                          R"(","path":"/admin/v2/namespaces/public/default/retention"})");
+TEST_CASE("a request to Pulsar's admin API excuses only the subscription that it has moved") {
+  const std::string moved = GENERATE("billing", "other");
+  const auto program = [&moved](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    sim::PulsarProducer(run, "orders").send("tea");
+    sim::PulsarConsumer billing(run, "orders", "billing");
+    run.cluster().execute(
+        R"({"do":"pulsar_admin_request","method":"PUT","path":"/admin/v2/persistent/public/default/orders/subscription/other"})");
+    run.cluster().execute(
+        R"({"do":"pulsar_admin_request","method":"POST","path":"/admin/v2/persistent/public/default/orders/subscription/)" +
+        moved + R"(/skip_all"})");
+    run.expect(billing.poll().size() == 1, "setup");
+    // So it would look if the message had come again after its acknowledgement.
+    auto& deliveries = detail::ClusterImpl::of(run.cluster()).history->deliveries;
+    deliveries.back().confirmed = 1;
+    deliveries.back().by_owner = true;
+    deliveries.push_back(deliveries.back());
   };
-  const sim::Result result = sim::Campaign().run_with(program, {});
+  const sim::Result result = sim::Campaign{.explain = false}.run_with(program, {});
+  CHECK(check_of(result) == (moved == "other" ? "history.undone" : ""));
+  CHECK(Catch::Contains("despite history.undone").match(result.report()) == (moved == "billing"));
+}
+
+TEST_CASE("a refused send of an equal value hides no duplicate from expect_exactly_once") {
+  const auto program = [](sim::Run& run) {
+    run.expect_exactly_once();
+    sim::Producer shop(run, {.idempotent = false});
+    shop.send("status", "open");
+    run.cluster().on("kafka.request.received").api("Produce").once().answer("MESSAGE_TOO_LARGE");
+    shop.send("status", "PAID");
+    run.cluster().on("kafka.produce.appended").once().close_after();
+    shop.send("status", "PAID");
+  };
+  CHECK(check_of(sim::Campaign{.explain = false}.run_with(program, {})) == "history.duplicate");
+}
+
+TEST_CASE("no unrelated or later event hides an aborted read") {
+  const std::string command = GENERATE(
+      R"({"do":"add_rule","point":"kafka.request.received","api":"Metadata","action":"delay","delay_ms":5})",
+      R"({"do":"request","client":"ops","api":"InitProducerId","version":4,"body":"{\"transactionalId\":null}"})",
+      R"({"do":"pulsar_admin_request","method":"DELETE","path":"/admin/v2/namespaces/public/default/retention"})",
+      R"({"do":"send","client":"slow","topic":"other","value":["open for 15 minutes"]})",
+      R"({"do":"damage","what":"observed_end","offset":9,"topic":"orders"})",
+      R"({"do":"delete_topic","name":"orders"})", R"({"do":"reset"})");
+  const auto program = [&command](sim::Run& run) {
+    sim::Producer shop(run, "shop");
+    run.expect(shop.begin() && shop.send("orders", "tea") && shop.commit(), "refused");
+    run.expect(sim::Consumer(run, "audit", {"orders"}).poll().size() == 1, "unread");
+    detail::ClusterImpl::of(run.cluster()).history->transactions.back() = {};
+    for (const char* const one :
+         {R"({"do":"add_client","name":"ops","kafka_admin":{}})",
+          R"({"do":"add_client","name":"slow",)"
+          R"("kafka_producer":{"transactional_id":"slow","transaction_timeout_ms":900000}})",
+          R"({"do":"begin_transaction","client":"slow"})", command.c_str()})
+      run.expect(!run.cluster().execute(one).starts_with(R"({"error")"), "command", one);
+  };
+  CAPTURE(command);
+  CHECK(check_of(sim::Campaign{.explain = false}.run_with(program, {})) == "history.aborted-read");
+}
+
+TEST_CASE("a late EndTxn of transaction version 1 is a note and no failure") {
+  const auto program = [](sim::Run& run) {
+    run.cluster().execute(R"({"do":"add_client","name":"ops","kafka_admin":{}})");
+    run.cluster().execute(R"({"do":"request","client":"ops","api":"UpdateFeatures","version":1,"body":
+      "{\"featureUpdates\":[{\"feature\":\"transaction.version\",\"maxVersionLevel\":1,\"upgradeType\":2}]}"})");
+    run.cluster().advance(std::chrono::seconds(1));
+    sim::Producer shop(run, "shop");
+    const Rule late = run.cluster().on("kafka.request.received").api("EndTxn").once().hold();
+    run.expect(shop.begin() && shop.send("orders", "tea") && shop.commit() && shop.begin() &&
+                   shop.send("orders", "jam"),
+               "refused");
+    late.release();
+    run.cluster().advance(std::chrono::seconds(1));
+    shop.abort();
+  };
+  const sim::Result result = sim::Campaign{.explain = false}.run_with(program, {});
   CHECK(check_of(result).empty());
-  CHECK(Catch::Contains("judged only in part, because a request to Pulsar's admin API")
-            .match(result.report()) == (method != "GET"));
+  CHECK_THAT(result.report(), Catch::Contains("a late request can end the next transaction"));
+}
+
+TEST_CASE("the tally counts the runs with each kind of omission") {
+  sim::RunTally tally;
+  wt::cluster::json::object details;
+  tally.count_omissions(details);
+  CHECK(tally.omissions_text().empty());
+  sim::RunTally::put_omissions(
+      {{wt::clients::Gap::unfinished, "One."}, {wt::clients::Gap::unfinished, "Two."}}, details);
+  tally.count_omissions(details);
+  tally.count_omissions(details);
+  CHECK(tally.omissions_text() ==
+        "wavetank: In 2 of 3 runs, the judge could not read the final logs:\n  One.\n  Two.\n");
 }
 
 // Returns the failed check of a run in which the broker seems to have stored a refused record of "orders".
@@ -156,11 +237,11 @@ TEST_CASE("what a function does excuses only the anomalies that it can cause") {
     return R"({"do":"damage","what":"observed_end","offset":9,"topic":")" + topic + R"("})";
   };
   const std::string found = "history.refused-read";
-  CHECK(check_despite({forgery(R"("api":"Produce")")}).empty());
+  CHECK(check_despite({forgery(R"("api":"Produce")")}) == found);
   CHECK(check_despite({forgery(R"("api":"Produce","skip":99)")}) == found);
   CHECK(check_despite({forgery(R"("api":"Produce","topic":"other")")}) == found);
   CHECK(check_despite({forgery(R"("api":"Metadata")")}) == found);
-  CHECK(check_despite({damage("orders")}).empty());
+  CHECK(check_despite({damage("orders")}) == found);
   CHECK(check_despite({damage("other")}) == found);
   CHECK(check_despite({R"({"do":"crash_bookie","bookie":1,"lose_data":true})"}) == found);
   CHECK(check_despite({R"({"do":"add_client","name":"ops","kafka_admin":{}})",

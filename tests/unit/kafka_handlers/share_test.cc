@@ -537,7 +537,9 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
   audit.share_groups["g"] = {2, {{place, 1}}};
   const auto found = [&] {
     std::string kinds;
-    for (const clients::Anomaly& anomaly : clients::check_share_groups(history, audit)) kinds += anomaly.kind;
+    clients::Findings findings(history);
+    clients::check_share_groups(history, audit, findings);
+    for (const clients::Anomaly& anomaly : findings.anomalies()) kinds += anomaly_name(anomaly.kind);
     return kinds;
   };
   CHECK(found() == "abandoned");
@@ -547,7 +549,9 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
   CHECK(found() == "abandoned");
   history.failed_share_fetches[{7, place}] = {"g", 8};
   CHECK(found() == "abandoned");  // An error hides no records unless a rule has put it in their place.
-  audit.errors_hide_results = true;
+  audit.hidden_share_fetches = {6, 9};
+  CHECK(found() == "abandoned");
+  audit.hidden_share_fetches = {7};
   CHECK(found().empty());
   history.failed_share_fetches[{7, place}] = {"g", 0};
   audit.share_groups["g"].earlier_starts[place][1] = 6;

@@ -61,7 +61,7 @@ struct HistoryBuilder {
   std::string kinds() const {
     std::string out;
     for (const Anomaly& anomaly : check_history(history, audit))
-      out += (out.empty() ? "" : " ") + anomaly.kind;
+      out += (out.empty() ? "" : " ") + anomaly_name(anomaly.kind);
     return out;
   }
 };

@@ -55,7 +55,7 @@ struct Story {
   }
   std::vector<std::string> kinds() const {
     std::vector<std::string> out;
-    for (const Anomaly& anomaly : check_history(history, audit)) out.push_back(anomaly.kind);
+    for (const Anomaly& anomaly : check_history(history, audit)) out.push_back(anomaly_name(anomaly.kind));
     return out;
   }
 };
@@ -186,9 +186,6 @@ TEST_CASE("what must never be seen is named") {
   SECTION("a group that never got anything") {
     for (const char* value : {"a", "b", "c", "d"}) story.forget(kReader, value);
     CHECK(story.kinds() == Kinds{"unseen"});
-    story.audit.strangers = true;
-    CHECK(story.kinds().empty());
-    story.audit.strangers = false;
     story.audit.drained["g"][{"t", 0}] = 0;  // all of them came when it was not looked at any more
     CHECK(story.kinds().empty());
     story.audit.drained["g"][{"t", 0}] = 4;
@@ -249,7 +246,7 @@ TEST_CASE("what must never be seen is named") {
       CHECK(story.kinds().empty());
     }
     SECTION("unless the group may have forgotten what was committed") {
-      story.audit.offsets_expire = true;
+      story.audit.offsets_expire_from = 0;
       CHECK(story.kinds().empty());
     }
     SECTION("unless somebody said where to go on") {

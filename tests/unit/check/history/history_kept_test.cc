@@ -63,13 +63,12 @@ TEST_CASE("an epoch that a coordinator has issued twice excuses only the batch t
   CHECK(run.kinds_if(true, true).empty() == (has_lost_state && epoch == 2 && offset == 5));
 }
 
-TEST_CASE("a deleted topic is excused only until every broker knows its successor") {
+TEST_CASE("a deleted topic is excused only for what was appended to it") {
   Committed run;
   run.audit.deleted = {"t"};
+  run.history.writes.front().is_in_deleted_topic = true;
   CHECK(run.kinds_if(false, false).empty());
-  run.audit.present_since["t"] = run.history.writes.front().begun;
-  CHECK(run.kinds_if(false, false).empty());
-  run.audit.present_since["t"] = 0;
+  run.history.writes.front().is_in_deleted_topic = false;
   CHECK(run.kinds_if(false, false) == "lost");
 }
 

@@ -65,7 +65,7 @@ struct CoordinatedRun {
   void lose(const History::Place& place) { audit.losses = {{place, {{100, 101, 101}}}}; }
   std::string anomaly() const {
     const std::vector<Anomaly> found = check_history(history, audit);
-    return found.empty() ? "" : found.front().kind;
+    return found.empty() ? "" : anomaly_name(found.front().kind);
   }
 };
 
@@ -86,7 +86,7 @@ TEST_CASE("a group's offsets may go back only after a loss in its coordinator's 
   const LossEffects effects = effects_of_losses(run.history, run.audit);
   CHECK(effects.stalled_clients == std::set<std::string>{"client"});
   REQUIRE(describe_effects(effects).size() == 1);
-  CHECK_THAT(describe_effects(effects).front(), Catch::Contains("not judged for 'a'"));
+  CHECK_THAT(describe_effects(effects).front().second, Catch::Contains("not judged for 'a'"));
 }
 
 TEST_CASE("a share group may abandon a record only after a loss in its state or in that partition") {
@@ -96,11 +96,15 @@ TEST_CASE("a share group may abandon a record only after a loss in its state or 
   run.audit.share_groups["a"] = {5, {{run.orders, 1}}};
   for (const History::Place& other : {run.bills, {"__consumer_offsets", 0}, {"__transaction_state", 1}}) {
     run.lose(other);
-    CHECK(check_share_groups(run.history, run.audit).size() == 1);
+    Findings findings(run.history);
+    check_share_groups(run.history, run.audit, findings);
+    CHECK(findings.anomalies().size() == 1);
   }
   for (const History::Place& own : {run.orders, {"__consumer_offsets", 1}, {"__share_group_state", 0}}) {
     run.lose(own);
-    CHECK(check_share_groups(run.history, run.audit).empty());
+    Findings findings(run.history);
+    check_share_groups(run.history, run.audit, findings);
+    CHECK(findings.anomalies().empty());
     CHECK(describe_effects(effects_of_losses(run.history, run.audit)).size() == 1);
   }
 }
@@ -118,7 +122,7 @@ TEST_CASE("a transaction may hang only after a loss in its coordinator's log or 
   for (const History::Place& own : {run.orders, {"__transaction_state", 1}}) {
     run.lose(own);
     CHECK(run.anomaly().empty());
-    CHECK_THAT(describe_effects(effects_of_losses(run.history, run.audit)).back(),
+    CHECK_THAT(describe_effects(effects_of_losses(run.history, run.audit)).back().second,
                Catch::StartsWith("Transactional records") && Catch::Contains("'orders-0'"));
   }
   // A record behind the hanging transaction must still be in the log.

@@ -218,18 +218,6 @@ TEST_CASE("an unseen copy may have replaced a record only if there was room for 
   CHECK(log.kinds() == (producer == log.kPlain && last == 4 ? "" : "skipped"));
 }
 
-TEST_CASE("a stranger may have replaced a record only with a later record or an expired tombstone") {
-  CompactedLog log(LogKind::shared);
-  log.audit.strangers = true;
-  log.read(log.kAudit, 0, "early");
-  log.write("k", "k1", 1);
-  CHECK(log.kinds().empty());
-  log.keep_tombstones();
-  CHECK(log.kinds() == "lost");
-  log.read(log.kAudit, 2, "late");
-  CHECK(log.kinds().empty());
-}
-
 TEST_CASE("Wavetank's cleaner lets a Pulsar message replace a record of its key, and never removes it") {
   CompactedLog log(LogKind::shared);
   log.write("k", "k1", 0);

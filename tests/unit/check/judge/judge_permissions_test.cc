@@ -9,13 +9,30 @@
 namespace wt::harness::scenario {
 namespace {
 
+const std::string kSecretClearing = "clearing";
+const std::string kSecretDeletion = "deletion";
+const std::string kSecretElection = "election";
+
+Task<void> clear_unasked(std::shared_ptr<broker::Partition> partition) {
+  co_await partition->delete_before(-1);
+}
+
 Played play_sabotaged(const std::string& text, const std::string& command) {
   const StatusOr<Scenario> parsed = parse_scenario(text + " step { judge {} }");
   INFO(message_of(parsed.status()));
   REQUIRE(parsed.ok());
   clients::History history;
   SaboteurStage stage(*parsed, history, [&command](Stage& inner) {
-    if (!command.empty()) inner.execute(cluster::parse_answer(command));
+    cluster::Cluster& cluster = inner.cluster();
+    if (command == kSecretClearing) {
+      broker::Broker& leader = *cluster.broker(cluster.partition("t", 0).value().leader);
+      leader.process().spawn(clear_unasked(leader.find("t", 0).partition));
+    }
+    if (command == kSecretDeletion) cluster.delete_topic({{{"t", Uuid()}}}, [](const auto&) {});
+    if (command != kSecretElection) return;
+    controller::ElectLeaders election;
+    election.type = controller::ElectionType::unclean;
+    cluster.elect_leaders(election, [](const auto&) {});
   });
   return play(*parsed, stage, history);
 }
@@ -29,7 +46,6 @@ void require_found_only_with(const std::string& command, const std::string& text
   CHECK_THAT(sabotaged.problem, Catch::Contains(phrase));
 }
 
-const std::string kSecretClearing = R"({"do":"clear_topic","topic":"t"})";
 const std::string kSendsThree = R"(
   step { add_client { name: "p" kafka_producer {} } }
   step { send { client: "p" topic: "t" value: ["a", "b", "c"] } })";
@@ -85,6 +101,17 @@ TEST_CASE("the judge requires the records of a topic that was deleted and create
   CHECK(play_sabotaged(text, "").gaps == std::set{Gap::changed_topic});
 }
 
+TEST_CASE("a later request explains no earlier removal") {
+  const std::string begin =
+      R"(step { create_topic { name: "t" partitions: 1 } })" + kSendsThree + "step { advance { ms: 7 } }";
+  require_found_only_with(kSecretDeletion, begin + "step { may_fail: true delete_topic { name: 't' } }",
+                          "no request and no policy");
+  for (const char* const later :
+       {"clear_topic { topic: 't' }", "reset {}", "delete_topic { name: 't' }",
+        "set_configs { type: 'topic' name: 't' configs { key: 'retention.ms' value: '0' } }"})
+    require_found_only_with(kSecretClearing, begin + "step { " + later + " }", "permits 'a'");
+}
+
 TEST_CASE("the judge accepts the loss of an unclean election only if something permits that election") {
   const std::string text = R"(
     cluster { log_kind: "replicated" }
@@ -94,8 +121,8 @@ TEST_CASE("the judge accepts the loss of an unclean election only if something p
     step { crash_broker { broker: 1 } }
     step { restart_broker { broker: 2 } }
     step { advance { ms: 3000 } })";
-  require_found_only_with(R"({"do":"elect_leader","topic":"t","unclean":true})",
-                          text + "step { advance { ms: 7 } }", "no config and no step permits");
+  require_found_only_with(kSecretElection, text + "step { advance { ms: 7 } }",
+                          "no config and no step permits");
   const Played permitted = play_sabotaged(text + R"(step { elect_leader { topic: "t" unclean: true } })", "");
   CHECK(permitted.end == Played::End::good);
   CHECK(permitted.gaps == std::set{Gap::lost_records});

@@ -28,7 +28,9 @@ TEST_CASE("the model of the storage sees what all clients agree on and is not so
   audit.all = history.clients[history.reads.front().client].name;
   audit.committed = history.clients[history.reads.back().client].name;
   const auto kind = [&] {
-    return check_storage(stage.cluster(), history, audit, {{{"t", 0}, 4}}).value_or(clients::Anomaly()).kind;
+    clients::Findings findings(history);
+    check_storage(stage.cluster(), history, audit, {{{"t", 0}, 4}}, findings);
+    return findings.anomalies().empty() ? "" : anomaly_name(findings.anomalies().front().kind);
   };
   REQUIRE(kind().empty());
 

@@ -134,16 +134,18 @@ TEST_CASE("the registry's ids are unique, and a request without a response may c
   };
   const auto is_sound = [](const std::vector<Registration>& all) {
     clients::Audit audit;
-    audit.schema_strategy = "";
     for (const Registration& one : all) {
       const History::Moment begun = 2 * audit.registry_calls.size() + 1;
       audit.registry_calls.push_back(
           {"POST", "/subjects/s/versions",
            cluster::json::serialize(cluster::json::object{{"schema", avro(one.type)}}), one.status,
-           one.id == 0 ? "{}" : absl::StrCat(R"({"id":)", one.id, "}"), begun, begun + 1});
+           one.id == 0 ? "{}" : absl::StrCat(R"({"id":)", one.id, "}"), begun, begun + 1, "s"});
     }
-    std::set<std::string> unjudged;
-    return !check_schemas({}, audit, unjudged) && unjudged.empty();
+    const History history;
+    clients::Findings findings(history);
+    check_schema_ids(history, audit, findings);
+    check_schemas(history, audit, findings);
+    return findings.anomalies().empty() && findings.omissions().empty();
   };
   CHECK(is_sound({{"int", 200, 1}, {"long", 200, 2}, {"int", 200, 1}, {"string", 409}}));
   CHECK(is_sound({{"int", 0}, {"string", 409}}));
@@ -152,6 +154,8 @@ TEST_CASE("the registry's ids are unique, and a request without a response may c
   CHECK_FALSE(is_sound({{"int", 200, 1}, {"long", 200, 1}}));
   CHECK_FALSE(is_sound({{"int", 200, 1}, {"int", 200, 2}}));
   CHECK_FALSE(is_sound({{"long", 200, 1}, {"int", 200, 2}}));
+  CHECK(is_sound({{"boolean", 200, 1}, {"int", 409}, {"no such type", 422}}));
+  CHECK_FALSE(is_sound({{"boolean", 200, 1}, {"int", 200, 2}}));
 }
 
 TEST_CASE("a deletion of Pulsar's schemas uses up a version, and admits any schema") {
@@ -168,10 +172,10 @@ TEST_CASE("a deletion of Pulsar's schemas uses up a version, and admits any sche
 TEST_CASE("the model of schemas says what it cannot judge") {
   const Played played = play(
       parse_scenario("step { add_client { name: 'p' pulsar_producer { topic: 't' schema { definition: '" +
-                     avro("boolean") + "' } } } } step { judge {} }")
+                     avro(R"(int","order":"ignore)") + "' } } } } step { judge {} }")
           .value());
   CHECK(played.gaps == std::set{Gap::unknown_schemas});
-  CHECK_THAT(played.not_judged.at(0), Catch::Contains("The schemas of 't' are not judged"));
+  CHECK_THAT(played.not_judged.at(0), Catch::Contains("Only the ids and versions of the schemas of 't'"));
 
   History history;
   for (const char* const type : {"AVRO", "JSON"}) {
@@ -183,10 +187,11 @@ TEST_CASE("the model of schemas says what it cannot judge") {
   history.schema_uses.back().ended = ++history.last;
   clients::Audit audit;
   audit.schema_strategy = "ALWAYS_COMPATIBLE";
-  std::set<std::string> unjudged;
-  CHECK_FALSE(check_schemas(history, audit, unjudged));
-  CHECK(unjudged ==
-        std::set<std::string>{"The schemas of 't' are not judged, because too many requests overlap."});
+  clients::Findings findings(history);
+  check_schemas(history, audit, findings);
+  CHECK(findings.anomalies().empty());
+  REQUIRE(findings.omissions().size() == 1);
+  CHECK_THAT(findings.omissions().begin()->second, Catch::EndsWith("because too many requests overlap."));
 }
 
 TEST_CASE("lists of groups, partitions and share offsets are judged") {
@@ -221,6 +226,122 @@ TEST_CASE("lists of groups, partitions and share offsets are judged") {
       body: '{"groupId":"idle","topics":[{"topicName":"t","partitions":[{"startOffset":1}]}]}')");
   CHECK(notices(move + absl::StrReplaceAll(starts, {{R"("w")", R"("idle")"}}), R"("startOffset":1)",
                 R"("startOffset":0)"));
+}
+
+TEST_CASE("the ids and the durability of any schema are judged") {
+  const auto [type, text] = GENERATE(table<std::string, std::string>(
+      {{"AVRO",
+        R"({"type":"record","name":"R","fields":[{"name":"$","type":{"type":"map","values":"int"}}]})"},
+       {"JSON", R"({"type":"object","properties":{"$":{"type":"string"}}})"},
+       {"PROTOBUF", R"(syntax = "proto3"; message R { string $ = 1; })"}}));
+  using Call = clients::Audit::RegistryCall;
+  const auto registration = [schema_type = type, schema = text](const char* field, int id) {
+    return Call{"POST", "/subjects/s/versions?normalize=False",
+                cluster::json::serialize(cluster::json::object{
+                    {"schemaType", schema_type}, {"schema", absl::StrReplaceAll(schema, {{"$", field}})}}),
+                200, absl::StrCat(R"({"id":)", id, "}")};
+  };
+  const auto is_sound = [](std::vector<Call> calls) {
+    History history;
+    for (Call& call : calls) {
+      call.subject = "s";
+      call.begun = ++history.last;
+      call.ended = ++history.last;
+    }
+    clients::Audit audit;
+    audit.registry_calls = std::move(calls);
+    clients::Findings findings(history);
+    check_schema_ids(history, audit, findings);
+    return findings.anomalies().empty();
+  };
+  const Call no_id{"GET", "/schemas/ids/1", "", 404, "{}"};
+  const Call no_version{"GET", "/subjects/s/versions/latest", "", 404, "{}"};
+  const Call deletion{"DELETE", "/subjects/s", "", 200, "[1]"};
+  CHECK(is_sound(
+      {no_id, registration("a", 1), registration("b", 2), registration("a", 1), deletion, no_version}));
+  CHECK_FALSE(is_sound({registration("a", 1), registration("b", 1)}));
+  CHECK_FALSE(is_sound({registration("a", 1), registration("a", 2)}));
+  CHECK_FALSE(is_sound({registration("a", 1), deletion, no_id}));
+  CHECK_FALSE(is_sound({registration("a", 1), no_version, deletion}));
+}
+
+TEST_CASE("a Pulsar producer writes nothing after an exclusive successor") {
+  const std::string steps = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "old" pulsar_producer { topic: "t" access_mode: "Exclusive" } } }
+    step { send { client: "old" value: "a" } }
+    step { add_client { name: "new" pulsar_producer { topic: "t" access_mode: "ExclusiveWithFencing" } } }
+    step { send { client: "new" value: "b" } })";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.writes.back().client = 0; }) == "history.unfenced");
+}
+
+TEST_CASE("only one committed Pulsar transaction acknowledges a message") {
+  const std::string round = R"(
+    step { begin_transaction { client: "s" } }
+    step { poll { client: "s" count: 1 } }
+    step { acknowledge { client: "s" } })";
+  const std::string steps = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { write_records { topic: "t" record { value: "a" } } }
+    step { add_client { name: "s"
+                        pulsar_consumer { topic: "t" subscription: "s" transaction_timeout_ms: 9000 } } })" +
+                            round + "step { abort_transaction { client: 's' } }" + round +
+                            "step { commit_transaction { client: 's' } }";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.transactions.front().fate = Fate::done; }) ==
+        "history.reprocessed");
+}
+
+TEST_CASE("a confirmed administrative change must have its effect, and an offset has two bounds") {
+  const std::string begin = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { write_records { topic: "t" record { value: "a" } record { value: "b" } } }
+    step { add_client { name: "ops" kafka_admin {} } }
+    step { delete_records { client: "ops" topic: "t" offset: 1 } }
+    step { set_configs { type: "topic" name: "t" configs { key: "segment.ms" value: "5000" } } }
+    step { crash_leader { topic: "t" } })";
+  REQUIRE(check_after(begin).empty());
+  for (const std::size_t index : {0U, 1U, 2U}) {
+    CHECK(check_after(begin, [index](History& all) {
+            ++all.changes.at(index).number;
+            all.changes.at(index).value = "other";
+          }) == "history.unapplied");
+  }
+  const auto check_with = [&begin](const std::string& request, const char* right, const char* wrong) {
+    const std::string steps = begin + " step { request { client: 'ops' topic: 't' " + request +
+                              " } } step { restart_controller {} }";
+    REQUIRE(check_after(steps).empty());
+    return check_after(steps, [&](History& all) {
+      for (std::string* const text : {&all.exchanges.back().request, &all.exchanges.back().response})
+        absl::StrReplaceAll({{right, wrong}}, text);
+    });
+  };
+  CHECK(check_with(R"(api: "CreatePartitions" version: 3
+      body: '{"timeoutMs":5000,"topics":[{"name":"t","count":3,"assignments":null}]}')",
+                   R"("count":3)", R"("count":4)") == "history.unapplied");
+  CHECK(check_with(R"(api: "AlterPartitionReassignments" version: 0
+      body: '{"topics":[{"name":"t","partitions":[{"replicas":[1,2]}]}]}')",
+                   "[1,2]", "[1,3]") == "history.unapplied");
+  CHECK(check_with(R"(api: "UpdateFeatures" version: 1
+      body: '{"featureUpdates":[{"feature":"transaction.version","maxVersionLevel":1,"upgradeType":2}]}')",
+                   R"("maxVersionLevel":1)", R"("maxVersionLevel":3)") == "history.unapplied");
+  const std::string look_up = R"(api: "ListOffsets" version: 7
+      body: '{"replicaId":-1,"topics":[{"name":"t","partitions":[{"timestamp":)";
+  for (const char* const wrong : {R"("offset":0)", R"("offset":3)"}) {
+    CHECK(check_with(look_up + "-1}]}]}'", R"("offset":2)", wrong) == "history.response");
+    CHECK(check_with(look_up + "-2}]}]}'", R"("offset":1)", wrong) == "history.response");
+  }
+}
+
+TEST_CASE("a scenario says that every send has failed") {
+  const Played played = play(parse_scenario(R"(
+    step { create_topic { name: "t" configs { key: "cleanup.policy" value: "compact" } } }
+    step { add_client { name: "p" kafka_producer {} } }
+    step { may_fail: true send { client: "p" topic: "t" value: "without a key" } }
+    step { judge {} })")
+                                 .value());
+  CHECK(played.gaps == std::set{Gap::no_send});
 }
 
 TEST_CASE("the judge names the partition that it has waited for") {

@@ -59,11 +59,12 @@ TEST_CASE("a report of damage is a finding unless a step has caused it") {
     step { judge {} })");
   clients::History history;
   SimulatedStage stage(steps.options, history);
-  const DamageWatch unaware(stage.cluster());
+  // The player's own witness takes the place of this one, which so misses the damage.
+  const check::Witness replaced(stage.cluster(), history);
+  const DamageWatch unaware(stage.cluster(), replaced);
   CHECK(play(steps, stage, history).problem == "");
-  CHECK(unaware.false_alarm({}).value() ==
+  CHECK(unaware.false_alarm().value() ==
         "A broker reports damage in t-0 that no step has caused: the binding of the partition is lost.");
-  CHECK_FALSE(unaware.false_alarm({"t"}).has_value());
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ std::string judged(const std::string& text) {
   const StatusOr<WrittenHistory> written = read_history(input);
   if (!written.ok()) return std::string(message_of(written.status()));
   std::string kinds;
-  for (const clients::Anomaly& anomaly : anomalies_of(*written)) kinds += anomaly.kind + " ";
+  for (const clients::Anomaly& anomaly : anomalies_of(*written)) kinds += anomaly_name(anomaly.kind) + " ";
   return kinds;
 }
 

@@ -1,4 +1,4 @@
-#include "harness/check/judge/deposed_watch.h"
+#include "harness/check/witness/deposed_watch.h"
 
 #include <algorithm>
 #include <set>
@@ -6,7 +6,7 @@
 #include "sim/cluster/transactions.h"
 #include "sim/kafka/transactions/shard.h"
 
-namespace wt::harness::scenario {
+namespace wt::harness::check {
 namespace {
 
 using Place = clients::History::Place;
@@ -76,4 +76,4 @@ std::vector<HangingTransaction> DeposedWatch::find_hanging() const {
   return hanging;
 }
 
-}  // namespace wt::harness::scenario
+}  // namespace wt::harness::check

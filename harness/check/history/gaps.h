@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace wt::harness::scenario {
+namespace wt::clients {
 
 enum class Gap : std::uint8_t {
   lost_records,
@@ -21,12 +21,16 @@ enum class Gap : std::uint8_t {
   share_start,
   raw_share_request,
   real_clients,
-  unknown_retention,
   blocked_id,
   disrupted,
   failed_reset,
   unknown_schemas,
   waived,
+  intervention,
+  unfinished,
+  static_leader,
+  no_send,
+  not_exactly_once,
 };
 
 struct GapName {
@@ -35,7 +39,7 @@ struct GapName {
 };
 
 // They are in the order of the enumerators.
-inline constexpr std::array<GapName, 18> kGapNames = {{
+inline constexpr std::array<GapName, 22> kGapNames = {{
     {"lost_records", "a partition lost committed records, as Kafka permits"},
     {"undecided_transactions", "such a loss may have taken a transaction's marker or decision"},
     {"lost_group_state", "such a loss hit a group's coordinator"},
@@ -44,21 +48,25 @@ inline constexpr std::array<GapName, 18> kGapNames = {{
     {"too_few_replicas", "a partition lacked the replicas to serve while servers stayed down"},
     {"too_few_bookies", "no bookie could stay down"},
     {"zombie", "a zombie producer or coordinator was not fenced, as in Kafka"},
-    {"changed_topic", "a topic was deleted, or written by a raw request"},
+    {"changed_topic", "a topic was deleted, so no reader could read it at the end"},
     {"share_start", "a broker did not know yet where a share group starts"},
-    {"raw_share_request", "a raw request may have changed a share group"},
-    {"real_clients", "real clients took part"},
-    {"unknown_retention", "the judge cannot know which records may be deleted"},
+    {"raw_share_request", "a raw request has changed a share group"},
+    {"real_clients", "a real client shared a group, a subscription or an id with a simulated one"},
     {"blocked_id", "the judge moved a coordinator that had blocked a transactional id, as in Kafka"},
     {"disrupted", "the fault made a step fail or time out"},
     {"failed_reset", "reset could not abort a transaction whose log had lost records"},
     {"unknown_schemas", "the model of schemas did not know a schema, a setting or the order of requests"},
-    {"waived", "a forged response or a raw request explains an anomaly"},
+    {"waived", "a forged response, a raw or late request, damage or a config explains an anomaly"},
+    {"intervention", "an operator, a loaded file or a policy changed what a client relied on"},
+    {"unfinished", "the judge could not read the final logs"},
+    {"static_leader", "a topic grew while the static leader of a group was replaced, as in Kafka"},
+    {"no_send", "every send failed"},
+    {"not_exactly_once", "expect_exactly_once() did not cover some records"},
 }};
-static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::waived) + 1);
+static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::not_exactly_once) + 1);
 
 inline const GapName& gap_name(Gap gap) {
   return kGapNames.at(static_cast<std::size_t>(gap));
 }
 
-}  // namespace wt::harness::scenario
+}  // namespace wt::clients

@@ -13,7 +13,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/kafka/transactions/watcher.h"
 
-namespace wt::harness::scenario {
+namespace wt::harness::check {
 
 // A transaction is open in a partition that a deposed coordinator has confirmed, and that the rightful one
 // does not list.
@@ -48,4 +48,4 @@ class DeposedWatch final : public kafka::CoordinatorWatcher {
   std::vector<clients::StaleConfirmation> confirmations_;
 };
 
-}  // namespace wt::harness::scenario
+}  // namespace wt::harness::check

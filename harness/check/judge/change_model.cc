@@ -1,0 +1,250 @@
+// A confirmed administrative change is a claim. The metadata log, a partition or a group must have it by the
+// time of the response, and keep it across every failover.
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "harness/check/judge/final_logs.h"
+#include "harness/check/judge/models.h"
+#include "harness/core/journal/json_access.h"
+#include "sim/controller/names.h"
+
+namespace wt::harness::scenario {
+namespace {
+
+using clients::History;
+using cluster::json::object;
+using cluster::json::value;
+using json_access::items;
+using json_access::member;
+using json_access::number_at;
+using json_access::text_at;
+
+// Whether the response has an error code, and each of them is NONE.
+bool is_plain_success(const value& response) {
+  bool has_code = false;
+  for (std::vector<const value*> open = {&response}; !open.empty();) {
+    const value& part = *open.back();
+    open.pop_back();
+    for (const value& item : items(part)) open.push_back(&item);
+    if (!part.is_object()) continue;
+    for (const auto& field : part.get_object()) {
+      if (field.key() == "errorCode" && field.value() != "NONE") return false;
+      has_code = has_code || field.key() == "errorCode";
+      open.push_back(&field.value());
+    }
+  }
+  return has_code;
+}
+
+class ChangeModel {
+ public:
+  using Fact = clients::Audit::Fact;
+
+  ChangeModel(const History& history, const clients::Audit& audit, clients::Findings& findings)
+      : history_(history), audit_(audit), findings_(findings) {}
+
+  void run() {
+    for (const History::Change& change : history_.changes) {
+      if (change.confirmed != 0) check(change);
+    }
+    for (const History::Exchange& exchange : history_.exchanges) check(exchange);
+    for (const auto& [key, values] : audit_.metadata) check_kept(key, values);
+  }
+
+ private:
+  void report(const clients::Scope& scope, const std::string& what) {
+    findings_.add(clients::AnomalyKind::unapplied, scope, what);
+  }
+
+  // The fact must have had a fitting value at some time between the two moments.
+  template <class Fits>
+  void require(const clients::Audit::FactKey& key, History::Moment from, History::Moment until,
+               const std::string& change, const Fits& fits) {
+    static const std::map<History::Moment, std::string> kNoValues;
+    const auto known = audit_.metadata.find(key);
+    bool has_held = fits("");
+    for (const auto& [at, committed] : known == audit_.metadata.end() ? kNoValues : known->second) {
+      if (at < until) has_held = (has_held && at > from) || fits(committed);
+    }
+    const bool is_of_topic = std::get<Fact>(key) != Fact::feature && std::get<Fact>(key) != Fact::broker;
+    if (!has_held)
+      report({{is_of_topic ? std::get<1>(key) : "", clients::kEveryPartition}, until},
+             change + " was confirmed, but the metadata log had not committed it.");
+  }
+  // A deposed controller confirms a value that its old metadata already has, without writing.
+  void require_setting(const clients::Audit::FactKey& key, History::Moment until, const std::string& change,
+                       const std::string& wanted) {
+    require(key, 0, until, change, [&wanted](const std::string& committed) { return committed == wanted; });
+  }
+
+  void check(const History::Change& change) {
+    const std::string& topic = change.place.first;
+    switch (change.kind) {
+      case History::Change::Kind::create_topic:
+        return require({Fact::partitions, topic, ""}, change.begun, change.confirmed,
+                       "The creation of " + topic, [&change](const std::string& count) {
+                         return change.number > 0 ? count == absl::StrCat(change.number) : !count.empty();
+                       });
+      case History::Change::Kind::delete_topic:
+        return require({Fact::partitions, topic, ""}, change.begun, change.confirmed,
+                       "The deletion of " + topic, [](const std::string& count) { return count.empty(); });
+      case History::Change::Kind::set_config:
+        return require_setting({Fact::config, topic, change.key}, change.confirmed,
+                               "The change of " + change.key + " in " + topic, change.value);
+      case History::Change::Kind::delete_records:
+        return check_trim(change);
+    }
+  }
+
+  // A replica that was offline may lead again with its earlier log start.
+  void check_trim(const History::Change& change) {
+    if (audit_.deleted.contains(change.place.first)) return;
+    const bool must_last = audit_.log_kind == clients::Audit::LogKind::shared;
+    const std::int64_t start =
+        std::min(audit_.log_start_at(change.place, change.confirmed),
+                 must_last ? audit_.log_start_at(change.place, clients::kEndOfRun) : change.number);
+    if (start < change.number)
+      report({change.place}, absl::StrCat("The deletion of the records before offset ", change.number, " of ",
+                                          partition_text(change.place),
+                                          " was confirmed, but the log starts at ", start, "."));
+  }
+
+  void check(const History::Exchange& exchange) {
+    using Check = void (ChangeModel::*)(const History::Exchange&, const object&);
+    static const std::map<std::string, Check> kChecks = {
+        {"CreatePartitions", &ChangeModel::check_growth},
+        {"AlterPartitionReassignments", &ChangeModel::check_reassignment},
+        {"UpdateFeatures", &ChangeModel::check_features},
+        {"UnregisterBroker", &ChangeModel::check_unregistration},
+        {"DeleteGroups", &ChangeModel::check_offset_deletion},
+        {"OffsetDelete", &ChangeModel::check_offset_deletion},
+    };
+    const auto found = kChecks.find(exchange.api);
+    if (found == kChecks.end()) return;
+    const object request = cluster::parse_object(exchange.request).value_or(object());
+    if (json_access::flag_at(request, "validateOnly")) return;
+    for (const value& update : items(member(request, "featureUpdates")))
+      wanted_levels_[text_at(update, "feature")].insert(level_in(update));
+    if (is_plain_success(cluster::parse_object(exchange.response).value_or(object())))
+      (this->*found->second)(exchange, request);
+  }
+
+  // A request may name a topic in another form than the metadata does.
+  bool is_known(const std::string& topic) const {
+    return audit_.metadata.contains({Fact::partitions, topic, ""});
+  }
+  static std::string level_in(const value& update) {
+    const std::int64_t level = number_at(update, "maxVersionLevel");
+    return level <= 0 ? "" : absl::StrCat(level);
+  }
+
+  void check_growth(const History::Exchange& exchange, const object& request) {
+    for (const value& topic : items(member(request, "topics"))) {
+      const std::string name = text_at(topic, "name");
+      if (is_known(name))
+        require_setting({Fact::partitions, name, ""}, exchange.ended, "The growth of " + name,
+                        absl::StrCat(number_at(topic, "count")));
+    }
+  }
+
+  void check_reassignment(const History::Exchange& exchange, const object& request) {
+    for (const value& topic : items(member(request, "topics"))) {
+      const std::string name = text_at(topic, "name");
+      std::map<std::string, std::set<std::int64_t>> targets;
+      for (const value& partition : items(member(topic, "partitions"))) {
+        std::set<std::int64_t>& target = targets[absl::StrCat(number_at(partition, "partitionIndex"))] = {};
+        for (const value& broker : items(member(partition, "replicas")))
+          target.insert(json_access::optional_number(broker).value_or(-1));
+      }
+      for (const auto& [index, target] : targets) {
+        if (!target.empty() && is_known(name) && !controller::is_internal_topic(name))
+          require_setting({Fact::replicas, name, index}, exchange.ended,
+                          absl::StrCat("The reassignment of ", name, "-", index), absl::StrJoin(target, ","));
+      }
+    }
+  }
+
+  void check_features(const History::Exchange& exchange, const object& request) {
+    std::map<std::string, std::string> levels;
+    for (const value& update : items(member(request, "featureUpdates")))
+      levels[text_at(update, "feature")] = level_in(update);
+    for (const auto& [name, level] : levels) {
+      // The quorum keeps this one outside the metadata.
+      if (name == "kraft.version") continue;
+      require_setting({Fact::feature, name, ""}, exchange.ended, "The change of " + name, level);
+      first_updates_.try_emplace(name, exchange.ended);
+    }
+  }
+
+  void check_unregistration(const History::Exchange& exchange, const object& request) {
+    const std::string id = absl::StrCat(number_at(request, "brokerId"));
+    require({Fact::broker, id, ""}, exchange.begun, exchange.ended, "The unregistration of broker " + id,
+            [](const std::string& state) { return state.empty(); });
+  }
+
+  static bool deletes(const object& request, const History::OffsetRead& read) {
+    if (std::ranges::count(json_access::texts_at(request, "groupsNames"), read.group) > 0) return true;
+    const auto has_partition = [&read](const value& one) {
+      return one.is_object() && number_at(one, "partitionIndex") == read.place.second;
+    };
+    return text_at(request, "groupId") == read.group &&
+           std::ranges::any_of(items(member(request, "topics")), [&](const value& topic) {
+             return text_at(topic, "name") == read.place.first &&
+                    std::ranges::any_of(items(member(topic, "partitions")), has_partition);
+           });
+  }
+
+  // A deposed coordinator that knows no offset confirms its deletion without writing.
+  void check_offset_deletion(const History::Exchange& exchange, const object& request) {
+    if (!exchange.led && exchange.api == "OffsetDelete") return;
+    const clients::LossEffects effects = clients::effects_of_losses(history_, audit_);
+    for (const History::OffsetRead& read : history_.offset_reads) {
+      if (read.offset < 0 || !read.is_fresh || read.begun < exchange.ended ||
+          audit_.first_reset < read.ended || effects.groups.contains(read.group) || !deletes(request, read))
+        continue;
+      const auto may_follow = [&](const History::OffsetWrite& write) {
+        if (write.group != read.group || write.commit.place != read.place ||
+            write.commit.offset != read.offset)
+          return false;
+        return write.transaction != 0 || write.commit.fate != clients::Fate::done ||
+               write.commit.comes_late || write.commit.ended > exchange.begun;
+      };
+      if (std::ranges::any_of(history_.offset_writes, may_follow)) continue;
+      findings_.add(clients::AnomalyKind::offset, {read.place, read.ended, read.group},
+                    absl::StrCat("The group '", read.group, "' has the offset ", read.offset, " in ",
+                                 partition_text(read.place), " after ", exchange.api, " has deleted it."));
+    }
+  }
+
+  // A topic never shrinks, and a feature that was updated takes only the levels that somebody has asked for.
+  void check_kept(const clients::Audit::FactKey& key, const std::map<History::Moment, std::string>& values) {
+    const auto& [fact, name, detail] = key;
+    const auto updated = fact == Fact::feature ? first_updates_.find(name) : first_updates_.end();
+    std::string before;
+    for (const auto& [at, now] : values) {
+      if (fact == Fact::partitions && !now.empty() &&
+          std::pair(now.size(), now) < std::pair(before.size(), before))
+        report({{name, clients::kEveryPartition}, at},
+               absl::StrCat("The topic ", name, " has shrunk from ", before, " to ", now, " partitions."));
+      if (updated != first_updates_.end() && at > updated->second && !wanted_levels_[name].contains(now))
+        report({.at = at},
+               absl::StrCat("The feature ", name, " has gone to a level for which nobody has asked."));
+      before = now;
+    }
+  }
+
+  const History& history_;
+  const clients::Audit& audit_;
+  clients::Findings& findings_;
+  std::map<std::string, std::set<std::string>> wanted_levels_;
+  std::map<std::string, History::Moment> first_updates_;
+};
+
+}  // namespace
+
+void check_changes(const History& history, const clients::Audit& audit, clients::Findings& findings) {
+  ChangeModel(history, audit, findings).run();
+}
+
+}  // namespace wt::harness::scenario

@@ -1,0 +1,373 @@
+#include "harness/check/witness/witness.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "sim/clients/pulsar_connection.h"
+#include "sim/cluster/replication.h"
+#include "sim/cluster/share_groups.h"
+#include "sim/cluster/storage_services.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
+#include "sim/controller/names.h"
+#include "sim/formats/http/http.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/kafka/faults/request_names.h"
+#include "sim/kafka/server/context.h"
+#include "sim/kafka/wire/messages/cluster.h"
+#include "sim/kafka/wire/messages/group_admin.h"
+#include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/messages/topics.h"
+#include "sim/pulsar/compaction/compaction.h"
+#include "sim/pulsar/handlers/response_faults.h"
+#include "sim/pulsar/wire/commands_consume.h"
+#include "sim/pulsar/wire/commands_publish.h"
+
+namespace wt::harness::check {
+
+using clients::Gap;
+using clients::History;
+using clients::kEveryPartition;
+
+std::int64_t wiped_bookies(cluster::Cluster& cluster) {
+  return std::ranges::count_if(cluster.storage().bookies(),
+                               [](const auto& bookie) { return bookie.lost_data; });
+}
+
+Witness::Witness(cluster::Cluster& cluster, History& history)
+    : cluster_(cluster),
+      history_(history),
+      offsets_expire_ns_(saturating_add(
+          cluster.kernel().epoch(),
+          from_ms(to_ms(kMinute_ns) *
+                  config::Resolver(cluster.broker_file()).get(config::broker::kOffsetsRetentionMinutes)))) {
+  using LogKind = clients::Audit::LogKind;
+  known_.log_kind = cluster.options().replicated ? LogKind::replicated : LogKind::shared;
+  settings_.see(controller::MetadataImage(), *cluster.image(), ++history_.last);
+  cluster_.kernel().set_observer(this);
+}
+
+Witness::~Witness() {
+  cluster_.kernel().set_observer(nullptr);
+}
+
+void Witness::look() {
+  std::set<std::string> groups;
+  for (const History::Client& client : history_.clients) {
+    if (client.share) groups.insert(client.share->group);
+  }
+  for (const std::string& group : groups) {
+    for (const cluster::SharePartitionView& view : cluster::share_partitions(cluster_, group))
+      known_.share_groups[group].earlier_starts[{view.topic, view.partition}].try_emplace(
+          view.stored.start_offset, history_.last);
+  }
+  if (cluster_.options().bookies > 0 && wiped_bookies(cluster_) >= cluster_.options().ack_quorum)
+    excuses_.see_damage(Gap::waived, "a whole ack quorum of bookies has lost its data", {});
+}
+
+clients::Audit Witness::audit() {
+  see_losses();
+  appends_.attribute(history_);
+  clients::Audit audit = known_;
+  audit.duration_ms = to_ms(cluster_.kernel().now() - cluster_.kernel().epoch());
+  for (const auto& [topic, count] : open_compactions_) {
+    if (count > 0) audit.copies_change_until[topic] = clients::kEndOfRun;
+  }
+  for (const auto& [place, appends] : appends_.all()) {
+    for (const Append& append : appends) {
+      if (!history_.exchanges.empty())
+        audit.appended_ends[place].emplace_back(append.at, append.header.next_offset());
+      // A broker that has not heard of a deletion acknowledges records for the former topic, as in Kafka.
+      for (std::uint32_t i = 0; i < append.sends && deleted_ids_.contains(append.topic_id); ++i)
+        history_.writes[append.first_send - 1 + i].is_in_deleted_topic = true;
+    }
+  }
+  return audit;
+}
+
+void Witness::check_removals(const History& history, const clients::Audit& audit,
+                             clients::Findings& findings) const {
+  retention_.check(history, audit, appends_, findings);
+  for (const auto& [scope, what] : unexplained_losses_) findings.add(clients::AnomalyKind::lost, scope, what);
+}
+
+// The controller's own word that an election was unclean excuses nothing. This runs before each new
+// permission.
+void Witness::see_losses() {
+  if (cluster_.replication() == nullptr) return;
+  const auto& oracle = cluster_.replication()->oracle();
+  seen_losses_ = std::max(seen_losses_, oracle.dropped_losses());
+  for (; seen_losses_ < oracle.dropped_losses() + std::ssize(oracle.losses()); ++seen_losses_) {
+    const broker::replicated::Loss& loss = oracle.loss_at(seen_losses_);
+    if (loss.cause != broker::replicated::LossCause::unclean_election ||
+        settings_.permits_unclean_election(loss.topic))
+      continue;
+    unexplained_losses_.emplace_back(
+        clients::Scope{{loss.topic, loss.partition}, ++history_.last},
+        absl::StrCat(
+            loss.topic, "-", loss.partition,
+            " has lost committed records in an unclean election that no config and no step permits."));
+  }
+}
+
+// --- appends ---
+
+void Witness::on_kafka_send(std::uint32_t send, std::uint64_t connection, std::int32_t correlation_id) {
+  kafka_sends_[{connection, correlation_id}] = send;
+}
+
+void Witness::on_pulsar_send(std::uint32_t send, const Slice& entry) {
+  if (send != 0) pulsar_sends_[{history_.writes[send - 1].place, hash_text(entry.text())}] = send;
+}
+
+History::Origin Witness::origin_of(std::uint64_t connection, std::string_view client_id) const {
+  const std::optional<std::uint32_t> client = find_simulated(history_, client_id);
+  if (!client || cluster_.streams().is_external(connection)) return History::Origin::real_client;
+  return history_.clients[*client].is_admin ? History::Origin::raw_request : History::Origin::simulated;
+}
+
+Sender Witness::sender_of(const broker::Partition& leader, const formats::Entry& entry,
+                          const broker::AdmissionOptions& options) {
+  const bool is_loaded = options.writer == broker::Writer::load;
+  if (entry.header.control || options.writer == broker::Writer::broker)
+    return {History::Origin::broker, "a broker"};
+  if (options.writer == broker::Writer::command) return {History::Origin::command, "write_records"};
+  Sender sender{is_loaded ? History::Origin::load : History::Origin::real_client, "load", 0,
+                options.all_in_sync};
+  if (entry.header.kind == formats::PayloadKind::kPulsarEntry) {
+    const auto known = pulsar_sends_.find(
+        {{leader.identity().topic, leader.identity().index}, hash_text(entry.payload.text())});
+    sender.remembered_ms = settings_.deduplication_ms(leader);
+    if (!is_loaded && known != pulsar_sends_.end()) {
+      sender.send = known->second;
+    } else if (const auto message = formats::read_pulsar_payload(entry.payload); message.ok()) {
+      sender.name = message->metadata.producer_name;
+    }
+  } else if (!is_loaded) {
+    const auto known = kafka_sends_.find({options.connection, options.correlation_id});
+    sender.remembered_ms = leader.settings().producer_id_expiration_ms;
+    sender.name = options.client_id;
+    if (known != kafka_sends_.end()) {
+      sender.send = known->second;
+    } else if (origin_of(options.connection, options.client_id) == History::Origin::raw_request) {
+      sender.origin = History::Origin::raw_request;
+    }
+  }
+  if (sender.send != 0) sender.origin = History::Origin::simulated;
+  return sender;
+}
+
+void Witness::on_append(const broker::Partition& leader, const formats::Entry& entry,
+                        const broker::AdmissionOptions& sender) {
+  if (!entry.header.control && controller::is_internal_topic(leader.identity().topic)) {
+    if (sender.writer != broker::Writer::broker)
+      excuses_.see_damage(Gap::intervention, "somebody has written into " + leader.identity().topic, {});
+    return;
+  }
+  const Place place(leader.identity().topic, leader.identity().index);
+  // A non-persistent topic has no id and keeps nothing.
+  if (leader.identity().topic_id == Uuid()) {
+    known_.deleted.insert(place.first);
+    deleted_ids_.emplace();
+  }
+  const broker::Broker* const broker =
+      entry.header.transactional ? cluster_.broker(leader.identity().broker) : nullptr;
+  const bool verifies =
+      broker == nullptr || controller::broker_configs(broker->image(), broker->id())
+                               .get(config::broker::kTransactionPartitionVerificationEnable);
+  excuses_.see_append(place, appends_.add(leader, entry, sender_of(leader, entry, sender)), verifies);
+}
+
+void Witness::on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) {
+  if (!controller::is_internal_topic(leader.identity().topic)) appends_.note_stored(leader, offset, entries);
+}
+
+// --- removals ---
+
+void Witness::on_trim(const broker::Partition& leader) {
+  const broker::PartitionIdentity& identity = leader.identity();
+  if (controller::is_internal_topic(identity.topic) || deleted_ids_.contains(identity.topic_id)) return;
+  retention_.see_trim(leader, ++history_.last);
+  auto& starts = known_.trims[{identity.topic, identity.index}];
+  if (starts.empty() || starts.rbegin()->second < leader.log_start_offset())
+    starts[history_.last] = leader.log_start_offset();
+  known_.may_be_trimmed.insert(identity.topic);
+}
+
+void Witness::on_topic_deletion(const controller::DeleteTopics& request) {
+  for (const controller::DeleteTopics::Topic& topic : request.topics) {
+    if (topic.name) doomed_names_.insert(controller::kafka_topic_name(*topic.name));
+    doomed_ids_.insert(topic.topic_id);
+  }
+}
+
+void Witness::on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) {
+  see_losses();
+  controller::MetadataImage::for_each_changed_topic(before, now, [this](const auto* old, const auto* topic) {
+    if (topic == nullptr) see_deleted(*old);
+  });
+  settings_.see(before, now, ++history_.last);
+}
+
+void Witness::see_deleted(const controller::TopicState& topic) {
+  if (on_deletion_) on_deletion_(topic);
+  known_.deleted.insert(topic.name);
+  ++history_.last;
+  if (!controller::is_internal_topic(topic.name))
+    known_.first_deletions.try_emplace(topic.name, history_.last);
+  known_.schemas_replaced_from.try_emplace(topic.name, history_.last);
+  deleted_ids_.insert(topic.topic_id);
+  retention_.forget(topic.name);
+  if (!doomed_names_.contains(topic.name) && !doomed_ids_.contains(topic.topic_id))
+    unexplained_losses_.emplace_back(
+        clients::Scope{{topic.name, kEveryPartition}, history_.last},
+        "The topic " + topic.name + " was deleted, although no request and no policy asked for that.");
+  if (controller::is_internal_topic(topic.name))
+    excuses_.see_damage(Gap::waived, topic.name + " was deleted", {});
+}
+
+// --- requests ---
+
+void Witness::see_permissions(const kafka::RequestContext& request) {
+  if (const auto* const deletion = request.request.body.get<kafka::DeleteRecordsRequest>()) {
+    for (const auto& topic : deletion->topics) {
+      for (const auto& one : topic.partitions)
+        on_intervention({Intervention::Kind::delete_records, controller::kafka_topic_name(topic.name),
+                         one.partition_index, one.offset});
+    }
+  }
+  const auto* const election = request.request.body.get<kafka::ElectLeadersRequest>();
+  if (election == nullptr ||
+      election->election_type != static_cast<std::int8_t>(controller::ElectionType::unclean))
+    return;
+  if (!election->topic_partitions) return on_intervention({Intervention::Kind::elect_uncleanly});
+  for (const auto& one : *election->topic_partitions)
+    on_intervention({Intervention::Kind::elect_uncleanly, one.topic});
+}
+
+void Witness::on_kafka_request(const kafka::RequestContext& request) {
+  if (cluster_.kernel().now() >= offsets_expire_ns_)
+    known_.offsets_expire_from = std::min(known_.offsets_expire_from, history_.last);
+  see_permissions(request);
+  const auto [known, is_new] = interfering_apis_.try_emplace(request.request.api->key);
+  if (is_new) known->second = ExcuseWatch::can_interfere(known->first);
+  if (!known->second) return;
+  const History::Origin origin = origin_of(request.connection.id, request.client_id);
+  if (origin == History::Origin::simulated) return;
+  const FaultNames names = kafka::names_in(request);
+  excuses_.see_request(request.request.api->key, names, origin == History::Origin::raw_request);
+  for (const std::string& group : names.groups) {
+    if (request.request.body.get<kafka::DeleteGroupsRequest>() != nullptr)
+      known_.offset_deletions.try_emplace({group, {}}, history_.last);
+    if (request.request.body.get<kafka::OffsetDeleteRequest>() == nullptr) continue;
+    for (const auto& one : names.partitions)
+      known_.offset_deletions.try_emplace({group, {one.topic, one.partition}}, history_.last);
+  }
+}
+
+void Witness::on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
+  const auto producer = clients::command_in<pulsar::CommandProducer>(frame);
+  const auto consumer = clients::command_in<pulsar::CommandSubscribe>(frame);
+  if ((producer && producer->schema) || (consumer && consumer->schema) ||
+      subject.command.type == pulsar::CommandType::get_or_create_schema)
+    known_.schemas_unknown_from.try_emplace(subject.topic, ++history_.last);
+  if (consumer)
+    excuses_.see_moved_subscription(Gap::real_clients,
+                                    "a real client has used the subscription '" + subject.subscription + "'",
+                                    {subject.topic, subject.partition}, subject.subscription);
+}
+
+std::size_t Witness::begin_call(std::vector<clients::Audit::RegistryCall>& calls, std::string_view subject) {
+  calls_.emplace_back(&calls, calls.size());
+  calls.emplace_back().subject = subject;
+  calls.back().begun = ++history_.last;
+  return calls_.size();
+}
+
+std::size_t Witness::on_registry_request(const wt::http::Request& request, std::string_view subject) {
+  const std::size_t number = begin_call(known_.registry_calls, subject);
+  clients::Audit::RegistryCall& call = known_.registry_calls.back();
+  call.method = request.method;
+  call.path = request.target;
+  call.body = request.body;
+  return number;
+}
+
+std::size_t Witness::on_schema_deletion(std::string_view topic) {
+  return begin_call(known_.schema_deletions, topic);
+}
+
+void Witness::on_response(std::size_t request, const wt::http::Response& response) {
+  if (request == 0) return;
+  const auto& [calls, index] = calls_.at(request - 1);
+  clients::Audit::RegistryCall& call = calls->at(index);
+  call.status = response.status;
+  call.response = response.body;
+  call.ended = ++history_.last;
+}
+
+// --- faults and interventions ---
+
+void Witness::on_fault(const FaultSite& site, const FaultDecision& fault) {
+  constexpr std::int32_t kShareFetchKey = 78;
+  const FaultPoint& point = *site.point;
+  if (point.protocol == FaultProtocol::kafka && site.api_key == kShareFetchKey &&
+      (fault.is(FaultAction::answer) || fault.is(FaultAction::answer_after)))
+    known_.hidden_share_fetches.insert(++history_.last);
+  if (point.protocol == FaultProtocol::pulsar && point.phase == FaultPhase::received &&
+      fault.is(FaultAction::drop_request))
+    known_.commands_lost = true;
+  // The history has what a real client's leader did, and not what that client was told.
+  if (!cluster_.streams().is_external(site.connection) || fault.is(FaultAction::pause))
+    excuses_.see_fault(site, fault);
+}
+
+void Witness::on_intervention(const Intervention& intervention) {
+  using What = Intervention::Kind;
+  const std::string topic(intervention.topic);
+  const std::string name(intervention.name);
+  const Place place(topic, intervention.partition);
+  const History::Moment now = ++history_.last;
+  switch (intervention.kind) {
+    case What::delete_records:
+      known_.may_be_trimmed.insert(topic);
+      return retention_.see_deletion(place, intervention.number);
+    case What::resolve_end:
+      return retention_.see_resolved_end(place, intervention.number);
+    case What::elect_uncleanly:
+      see_losses();
+      return settings_.permit_unclean_election(topic);
+    case What::damage:
+      damaged_.insert(topic);
+      return excuses_.see_damage(Gap::waived, "the test has damaged " + topic, place);
+    case What::stall:
+      return excuses_.see_stall();
+    case What::set_offset:
+      return excuses_.see_loaded_offset(place, name);
+    case What::move_subscription:
+      return excuses_.see_moved_subscription(
+          Gap::intervention, "Pulsar's admin API or a loaded file has moved a subscription of " + topic,
+          place, name == pulsar::kCompactionSubscription ? "" : name);
+    case What::replace_copy:
+      ++open_compactions_[topic];
+      return;
+    case What::copy_replaced:
+      --open_compactions_[topic];
+      known_.copies_change_until[topic] = now;
+      return;
+    case What::change_schemas:
+      known_.schemas_replaced_from.try_emplace(topic, now);
+      return;
+    case What::load_registry:
+      known_.registry_loads.try_emplace(name, now);
+      return;
+    case What::reset:
+      known_.first_reset = std::min(known_.first_reset, now);
+      open_resets_.try_emplace(intervention.number, now);
+      return;
+    case What::reset_done:
+      return known_.resets.push_back({open_resets_[intervention.number], now});
+  }
+}
+
+}  // namespace wt::harness::check

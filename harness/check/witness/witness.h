@@ -1,0 +1,98 @@
+// Observes a cluster for the judge. It knows what has happened only from the events of sim/faults/observer.h,
+// and so treats steps, a campaign's calls, real clients and loaded files alike.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/check/witness/deposed_watch.h"
+#include "harness/check/witness/settings_watch.h"
+
+namespace wt::harness::check {
+
+class Witness final : public Observer {
+ public:
+  using Place = clients::History::Place;
+  using DeletionListener = std::function<void(const controller::TopicState&)>;
+
+  // Both must outlive it, and no record may have been written yet.
+  Witness(cluster::Cluster& cluster, clients::History& history);
+  ~Witness() override;
+  Witness(const Witness&) = delete;
+  Witness& operator=(const Witness&) = delete;
+
+  // Samples the state for which there is no event. Call it between commands.
+  void look();
+  // Brings the history up to date, and returns all else that the checks need besides the final logs.
+  clients::Audit audit();
+  // Reports the trims, deletions and unclean elections that no request and no setting explains.
+  void check_removals(const clients::History& history, const clients::Audit& audit,
+                      clients::Findings& findings) const;
+  // It is called when a topic is deleted, while its logs are still stored.
+  void set_deletion_listener(DeletionListener listener) { on_deletion_ = std::move(listener); }
+
+  const clients::Audit& known() const noexcept { return known_; }
+  std::vector<clients::Excuse> excuses() const { return excuses_.all(); }
+  const AppendLog& appends() const noexcept { return appends_; }
+  const SettingsWatch& settings() const noexcept { return settings_; }
+  const DeposedWatch& deposed() const noexcept { return deposed_; }
+  bool is_damaged(const std::string& topic) const { return damaged_.contains(topic); }
+
+  void on_kafka_send(std::uint32_t send, std::uint64_t connection, std::int32_t correlation_id) override;
+  void on_pulsar_send(std::uint32_t send, const Slice& entry) override;
+  void on_kafka_request(const kafka::RequestContext& request) override;
+  void on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
+  std::size_t on_registry_request(const wt::http::Request& request, std::string_view subject) override;
+  std::size_t on_schema_deletion(std::string_view topic) override;
+  void on_response(std::size_t request, const wt::http::Response& response) override;
+  void on_append(const broker::Partition& leader, const formats::Entry& entry,
+                 const broker::AdmissionOptions& sender) override;
+  void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) override;
+  void on_trim(const broker::Partition& leader) override;
+  void on_topic_deletion(const controller::DeleteTopics& request) override;
+  void on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) override;
+  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
+  void on_intervention(const Intervention& intervention) override;
+
+ private:
+  Sender sender_of(const broker::Partition& leader, const formats::Entry& entry,
+                   const broker::AdmissionOptions& options);
+  // Returns `simulated` for a client that writes its own history.
+  clients::History::Origin origin_of(std::uint64_t connection, std::string_view client_id) const;
+  void see_permissions(const kafka::RequestContext& request);
+  void see_deleted(const controller::TopicState& topic);
+  void see_losses();
+  std::size_t begin_call(std::vector<clients::Audit::RegistryCall>& calls, std::string_view subject);
+
+  cluster::Cluster& cluster_;
+  clients::History& history_;
+  clients::Audit known_;
+  AppendLog appends_{history_};
+  ExcuseWatch excuses_{history_};
+  RetentionWatch retention_;
+  SettingsWatch settings_{cluster_, known_, retention_, excuses_};
+  DeposedWatch deposed_{cluster_, history_};
+  DeletionListener on_deletion_;
+  TimeNs offsets_expire_ns_;
+  std::map<std::pair<std::uint64_t, std::int32_t>, std::uint32_t>
+      kafka_sends_;  // By connection and correlation id.
+  std::map<std::pair<Place, std::uint64_t>, std::uint32_t> pulsar_sends_;  // By the hash of the entry.
+  std::vector<std::pair<std::vector<clients::Audit::RegistryCall>*, std::size_t>> calls_;
+  std::set<std::string> doomed_names_;  // Somebody has asked to delete these topics.
+  std::set<Uuid> doomed_ids_;
+  std::set<Uuid> deleted_ids_;
+  std::set<std::string> damaged_;
+  std::map<std::int16_t, bool> interfering_apis_;
+  std::map<std::string, std::int64_t> open_compactions_;
+  std::map<std::int64_t, clients::History::Moment> open_resets_;
+  std::int64_t seen_losses_ = 0;
+  std::vector<std::pair<clients::Scope, std::string>> unexplained_losses_;
+};
+
+// Returns how many bookies may lack entries that they have acknowledged.
+std::int64_t wiped_bookies(cluster::Cluster& cluster);
+
+}  // namespace wt::harness::check
