@@ -334,6 +334,7 @@ void sum_up(const FuzzArguments& arguments, const fuzzer::Report& report, std::u
     if (report.disrupted > 0) out["disrupted"] = report.disrupted;
     out["judged_in_part"] = report.judged_in_part;
     out["gaps"] = json::object(gaps.begin(), gaps.end());
+    out["coincidences"] = json::object(report.coincidences.begin(), report.coincidences.end());
     out["probes"] = Probe::all().size();
     json::array& unreached = out["unreached_probes"].emplace_array();
     for (const std::string_view name : report.unreached_probes)
@@ -358,6 +359,10 @@ void sum_up(const FuzzArguments& arguments, const fuzzer::Report& report, std::u
   if (!arguments.workload.empty()) return;
   print_probes(Probe::all().size(),
                std::vector<std::string>(report.unreached_probes.begin(), report.unreached_probes.end()));
+  if (!report.coincidences.empty())
+    std::fprintf(
+        stderr, "%zu pairs of an unfinished operation and a fault or command on its partition were reached\n",
+        report.coincidences.size());
 }
 
 // So end containers whose machine is wanted for something else. Anything up to 7 would mean that this part is

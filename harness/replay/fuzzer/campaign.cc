@@ -43,6 +43,7 @@ object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   for (const std::string_view name : probes.reached()) reached.emplace_back(cluster::json_view(name));
   if (played.disrupted && !fails) out["disrupted"] = true;
   if (played.has_excused) out["excused"] = true;
+  out["coincidences"] = array(played.coincidences.begin(), played.coincidences.end());
   array& gaps = out["gaps"].emplace_array();
   for (const scenario::Gap gap : played.gaps) gaps.emplace_back(static_cast<int>(gap));
   if (played.hash != hash_again) {
@@ -82,6 +83,8 @@ class Collector {
     report_.progress.events += told.at("events").to_number<std::uint64_t>();
     for (const auto& name : told.at("probes").as_array())
       report_.unreached_probes.erase(cluster::view(name.as_string()));
+    for (const auto& pair : told.at("coincidences").as_array())
+      ++report_.coincidences[std::string(cluster::view(pair.as_string()))];
     if (told.contains("disrupted")) ++report_.disrupted;
     if (const array& gaps = told.at("gaps").as_array(); !gaps.empty() && !told.contains("kind")) {
       if (told.contains("excused")) ++report_.judged_in_part;

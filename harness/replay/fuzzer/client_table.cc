@@ -54,6 +54,9 @@ object draw_send(Draft& draft, const DrawnClient& client) {
     call["batches"] = draft.between(2, 5);
   }
   array values(static_cast<std::size_t>(count), cluster::json::value(client.name + "-%"));
+  for (auto& value : values) {
+    if (draft.repeats_values) value = draft.word_of("tea jam");
+  }
   // A retry's copy of a tombstone could delete a later value and expire, without anybody seeing it.
   const bool may_copy =
       json_access::member(json_access::member(client.options, "kafka_producer"), "idempotent") == false;
@@ -234,7 +237,8 @@ object draw_pulsar_schema(Draft& draft) {
 void as_publisher(Draft& draft, DrawnClient& client) {
   object& options = add_pulsar_options(draft, client, "pulsar_producer");
   options["send_timeout_ms"] = std::min<std::int64_t>(draw_timeout_ms(draft), 2'000);
-  if (draft.one_in(10)) options["access_mode"] = draft.word_of("Exclusive ExclusiveWithFencing");
+  if (draft.one_in(7))
+    options["access_mode"] = draft.word_of("Exclusive ExclusiveWithFencing ExclusiveWithFencing");
   if (draft.one_in(3)) options["transaction_timeout_ms"] = draft.one_in(3) ? 1'000 : 15'000;
   if (draft.one_in(4)) options["compression"] = "zstd";
 }
@@ -440,6 +444,8 @@ void let_cleaner_finish(Draft& draft, const Draft::Place& place) {
 void choose_client_rows(Draft& draft) {
   draft.has_pulsar = !draft.is_replicated && draft.random.below(5) < 2;
   draft.has_pipelines = draft.one_in(3);
+  draft.repeats_values = draft.one_in(5);
+  draft.has_coincidences = draft.one_in(3);
   draft.has_own_timestamps = draft.one_in(3);
   draft.usual_protocol = draft.word_of(kGroupProtocols);
   draft.usual_subscription = draft.word_of(kSubscriptionTypes);

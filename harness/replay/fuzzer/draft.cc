@@ -29,6 +29,7 @@ void add_act(Draft& draft) {
     if (draft.one_in(2)) draft.pass(1, 20);
     draft.any(draft.fault_rows)->strike(draft);
   }
+  if (draft.has_coincidences) add_coincidence(draft);
   let_clients_work(draft);
 }
 
@@ -101,6 +102,8 @@ bool Draft::has(Needs needs) const {
       return has_registry;
     case Needs::members_on_shared_log:
       return has_members && !is_replicated;
+    case Needs::share_group:
+      return has_share_group;
     case Needs::no_share_group:
       return !has_share_group;
     case Needs::nothing:

@@ -31,6 +31,7 @@ enum class Needs : std::uint8_t {
   quorum,
   registry,
   members_on_shared_log,
+  share_group,
   no_share_group
 };
 
@@ -112,6 +113,8 @@ struct Draft {
   bool has_pipelines = false;
   bool has_own_timestamps = false;
   bool has_tombstones = false;
+  bool repeats_values = false;
+  bool has_coincidences = false;
   std::string usual_protocol{};
   std::string usual_subscription{};
   scenario::Scenario plan{};
@@ -148,7 +151,16 @@ std::string draw_avro_schema(Draft& draft);
 // fault_table.cc
 void choose_fault_rows(Draft& draft);
 void add_drawn_rule(Draft& draft, std::string action = "");
+// Draws a point with one of these prefixes, and an action unless the point has the given one.
+cluster::json::object draw_rule(Draft& draft, std::string_view prefixes, std::string action = "");
+// A new admin client makes the call.
+void operate(Draft& draft, cluster::json::object call);
+// A new producer sends a few batches, and soon gives up.
+void write_early(Draft& draft, const std::string& topic, std::int64_t partition);
 // Time passes, at times for longer than any timeout, while clients work.
 void let_clients_work(Draft& draft);
+
+// coincidence_table.cc
+void add_coincidence(Draft& draft);
 
 }  // namespace wt::harness::fuzzer

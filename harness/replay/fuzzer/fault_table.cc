@@ -61,31 +61,6 @@ bool can_be_passed(const Draft& draft, const FaultPoint& point) {
          !lacks(FaultNeed::registry, draft.has_registry) && !lacks(FaultNeed::pulsar, draft.has_pulsar);
 }
 
-object draw_rule(Draft& draft, std::string_view prefixes, std::string action = "") {
-  const std::string prefix = draft.word_of(prefixes);
-  std::vector<const FaultPoint*> points;
-  for (const FaultPoint& point : kFaultPoints) {
-    if (point.name.starts_with(prefix) && can_be_passed(draft, point)) points.push_back(&point);
-  }
-  if (points.empty())
-    return draw_rule(draft, draft.is_replicated ? "disk. replica. isr." : "", std::move(action));
-  const FaultPoint& point = *draft.any(points);
-  std::vector<std::string_view> actions = fault_actions_at(point);
-  std::erase(actions, "observe");
-  if (std::ranges::count(actions, action) == 0) action = draft.any(actions);
-  object call{{"do", "add_rule"}, {"point", std::string(point.name)}, {"action", action}};
-  if (action.starts_with("answer") && point.protocol == FaultProtocol::pulsar)
-    call["error"] = "ServiceNotReady";
-  if (action.starts_with("answer") && point.protocol == FaultProtocol::registry) call["error_code"] = 500;
-  if (action.starts_with("answer") && point.protocol == FaultProtocol::kafka)
-    call["error"] =
-        draft.word_of("COORDINATOR_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER REQUEST_TIMED_OUT NETWORK_EXCEPTION");
-  if (action == "delay")
-    call["delay_ms"] = draft.one_in(3) ? draft.between(1, 100) : draft.between(100, 5'000);
-  if (action == "crash_broker") call["to"] = draft.broker();
-  return call;
-}
-
 void add_counted_rule(Draft& draft, object call) {
   if (draft.one_in(2)) {
     call["nth"] = draft.between(1, draft.one_in(4) ? 20 : 2);
@@ -295,13 +270,6 @@ void end_client_in_outage(Draft& draft) {
 
 // --- the operator ---
 
-void operate(Draft& draft, object call) {
-  const std::string name = absl::StrCat("operator-", draft.plan.steps.size());
-  draft.try_to({{"do", "add_client"}, {"name", name}, {"kafka_admin", object()}});
-  call["client"] = name;
-  draft.in_background(std::move(call));
-}
-
 void send_request(Draft& draft, const char* api, int version, const std::string& body) {
   operate(draft, {{"do", "request"}, {"api", api}, {"version", version}, {"body", body}, {"wait_ms", 5'000}});
 }
@@ -325,23 +293,6 @@ void unregister_broker(Draft& draft) {
   send_request(draft, "UnregisterBroker", 0, absl::StrCat(R"({"brokerId":)", broker, "}"));
   let_clients_work(draft);
   draft.try_to({{"do", "restart_broker"}, {"broker", broker}});
-}
-
-// The producer gives up early, because the partition may never come.
-void write_early(Draft& draft, const std::string& topic, std::int64_t partition) {
-  const std::string name = absl::StrCat("pioneer-", draft.plan.steps.size());
-  draft.try_to({{"do", "add_client"},
-                {"name", name},
-                {"kafka_producer", object{{"request_timeout_ms", 1'000}, {"delivery_timeout_ms", 3'000}}}});
-  for (std::int64_t left = draft.between(1, 3); left > 0; --left) {
-    draft.in_background({{"do", "send"},
-                         {"client", name},
-                         {"topic", topic},
-                         {"partition", partition},
-                         {"key", "apple"},
-                         {"value", array(2, cluster::json::value(name + "-%"))}});
-    draft.pass(1, 100);
-  }
 }
 
 void add_partition(Draft& draft) {
@@ -478,6 +429,55 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
 });
 
 }  // namespace
+
+object draw_rule(Draft& draft, std::string_view prefixes, std::string action) {
+  const std::string prefix = draft.word_of(prefixes);
+  std::vector<const FaultPoint*> points;
+  for (const FaultPoint& point : kFaultPoints) {
+    if (point.name.starts_with(prefix) && can_be_passed(draft, point)) points.push_back(&point);
+  }
+  if (points.empty())
+    return draw_rule(draft, draft.is_replicated ? "disk. replica. isr." : "", std::move(action));
+  const FaultPoint& point = *draft.any(points);
+  std::vector<std::string_view> actions = fault_actions_at(point);
+  std::erase(actions, "observe");
+  if (std::ranges::count(actions, action) == 0) action = draft.any(actions);
+  object call{{"do", "add_rule"}, {"point", std::string(point.name)}, {"action", action}};
+  if (action.starts_with("answer") && point.protocol == FaultProtocol::pulsar)
+    call["error"] = "ServiceNotReady";
+  if (action.starts_with("answer") && point.protocol == FaultProtocol::registry) call["error_code"] = 500;
+  if (action.starts_with("answer") && point.protocol == FaultProtocol::kafka)
+    call["error"] =
+        draft.word_of("COORDINATOR_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER REQUEST_TIMED_OUT NETWORK_EXCEPTION");
+  if (action == "delay")
+    call["delay_ms"] = draft.one_in(3) ? draft.between(1, 100) : draft.between(100, 5'000);
+  if (action == "crash_broker") call["to"] = draft.broker();
+  return call;
+}
+
+void operate(Draft& draft, object call) {
+  const std::string name = absl::StrCat("operator-", draft.plan.steps.size());
+  draft.try_to({{"do", "add_client"}, {"name", name}, {"kafka_admin", object()}});
+  call["client"] = name;
+  draft.in_background(std::move(call));
+}
+
+// The producer gives up early, because the partition may never come.
+void write_early(Draft& draft, const std::string& topic, std::int64_t partition) {
+  const std::string name = absl::StrCat("pioneer-", draft.plan.steps.size());
+  draft.try_to({{"do", "add_client"},
+                {"name", name},
+                {"kafka_producer", object{{"request_timeout_ms", 1'000}, {"delivery_timeout_ms", 3'000}}}});
+  for (std::int64_t left = draft.between(1, 3); left > 0; --left) {
+    draft.in_background({{"do", "send"},
+                         {"client", name},
+                         {"topic", topic},
+                         {"partition", partition},
+                         {"key", "apple"},
+                         {"value", array(2, cluster::json::value(name + "-%"))}});
+    draft.pass(1, 100);
+  }
+}
 
 void choose_fault_rows(Draft& draft) {
   for (std::int64_t left = draft.between(3, 5); left > 0; --left)

@@ -147,8 +147,13 @@ std::string draw_avro_schema(Draft& draft) {
       field["default"] = cluster::json::parse(type == "int" || type == "long" ? "0" : R"("")");
     fields.emplace_back(std::move(field));
   }
+  if (draft.one_in(5))
+    fields.emplace_back(
+        cluster::json::parse(draft.word_of(R"({"name":"paid","type":"boolean","default":false} )"
+                                           R"({"name":"paid","type":["null","boolean"],"default":null} )"
+                                           R"({"name":"paid","type":["null","int"]})")));
   return cluster::json::serialize(
-      object{{"type", "record"}, {"name", "Order"}, {"fields", std::move(fields)}});
+      object{{"type", "record"}, {"name", "Order"}, {"namespace", "shop"}, {"fields", std::move(fields)}});
 }
 
 }  // namespace wt::harness::fuzzer

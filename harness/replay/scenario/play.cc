@@ -318,7 +318,27 @@ class Player {
     return "No step before this one has the name \"" + name + "\".";
   }
 
+  void note_coincidences(const Step& step) {
+    const std::string word = step.word();
+    const bool is_work = step.call.contains("client") && word != "delete_records" &&
+                         text_at(step.call, "api") != "AlterPartitionReassignments";
+    if (is_work || word == "add_rule" || word == "write_records") return;
+    for (const RuleId id : holding_rules_) {
+      const auto state = cluster_.rules().state(id);
+      if (!state || state->holding == 0) continue;
+      const auto view = cluster_.partition(state->rule.topic, *state->rule.partition);
+      if (!view) continue;
+      const bool names_it =
+          text_at(step.call, "topic") == view->topic &&
+          json_access::number_at(step.call, "partition", view->partition) == view->partition;
+      if (names_it || (view->leader >= 0 && json_access::number_at(step.call, "broker", -1) == view->leader))
+        played_.coincidences.insert(state->rule.point + " " +
+                                    (word == "request" ? text_at(step.call, "api") : word));
+    }
+  }
+
   void act(const Step& step) {
+    if (!holding_rules_.empty()) note_coincidences(step);
     object call = step.call;
     if (step.word() == "remove_rule") check_rule(find_last(rules_, text_at(call, "rule")));
     if (step.word() == "remove_rules") check_rules();
@@ -347,8 +367,11 @@ class Player {
   }
 
   void arm(const Step& step, const cluster::json::value& rule) {
-    if (const auto state = cluster_.rules().state(rule.to_number<RuleId>()))
+    if (const auto state = cluster_.rules().state(rule.to_number<RuleId>())) {
       longest_delay_ns_ = std::max(longest_delay_ns_, state->rule.delay_ns);
+      if (state->rule.action == FaultAction::hold && state->rule.partition)
+        holding_rules_.push_back(state->id);
+    }
     // A generated step has no line.
     const std::string place =
         step.line > 0 ? "of line " + std::to_string(step.line) : cluster::json::serialize(rule);
@@ -496,6 +519,7 @@ class Player {
   bool is_derailed_ = false;          // One of them has.
   Played played_;
   std::vector<Armed> rules_;
+  std::vector<RuleId> holding_rules_;  // They hold an operation in one partition.
   std::vector<Background> background_;
 };
 

@@ -34,6 +34,8 @@ struct Played {
   // These sentences say which checks a permitted loss or a disruption has prevented.
   std::vector<std::string> not_judged;
   std::set<Gap> gaps;
+  // Each names a point at which an operation was held, and a step that struck its partition meanwhile.
+  std::set<std::string> coincidences;
   bool has_excused = false;  // One of the gaps has hidden an anomaly, a stall or a failed step.
   bool disrupted = false;    // A step has failed after a rule with `may_disrupt` had acted.
   std::map<std::string, std::uint64_t> hits;    // of rules, by the names of their steps
