@@ -6,6 +6,8 @@
                                         writes tests/defects/README.md; `wavetank` must have been built there
   … --again build/asan                  instead: does each small scenario of that search fail alike in this other build?
 
+Each shrunk scenario must still fail with the events of distractions.py.
+
 Each NAME.patch begins with a sentence that says what is wrong with it, and asks defect.h whether it is wanted. The sources
 stay as they are: patched copies are compiled as the build would, and linked before the libraries, so that nothing is taken
 from the right ones.
@@ -22,11 +24,13 @@ import subprocess
 import sys
 import tempfile
 
+from distractions import hidden_by
+
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 PAGE = ROOT / "tests/defects/README.md"
 # The first one that finds it counts. The second is the sweep's first run alone, which has no fault.
-SEARCHES = [["--seeds", "400"], ["--sweep", "--passes", "2", "--shard", "0/100000"], ["--seeds", "3600", "--first", "401"],
+SEARCHES = [["--seeds", "1000"], ["--sweep", "--passes", "2", "--shard", "0/100000"], ["--seeds", "3000", "--first", "1001"],
             ["--sweep", "--passes", "2"], ["--seeds", "20000", "--first", "4001"]]
 REPLICATED_SEARCHES = [["--seeds", "24000", "--log-kind", "replicated"]]
 NOT_FOUND = "not found"
@@ -194,6 +198,10 @@ def main():
         about = path.read_text().split("\n\n")[0].replace("\n", " ")
         row = search(program, right_program, path.stem, arguments.jobs, arguments.budget)
         missed += row.startswith(NOT_FOUND)
+        for scenario in sorted((program.parent / "found" / path.stem).glob("*.textproto")):
+            for variant in hidden_by(program, path.stem, scenario):
+                print(f"{variant} does not show the defect", flush=True)
+                missed += 1
         known = PAGE.read_text().splitlines() if PAGE.exists() else []
         rows = {match.group(1): line for line in known if (match := ROW.match(line))}
         rows[path.stem] = f"| `{path.stem}` | {about} | {row} |"
