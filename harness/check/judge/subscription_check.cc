@@ -22,11 +22,15 @@ bool drain_subscription(Ending& ending, const std::string& topic, const std::str
     const std::size_t delivered = ending.history().deliveries.size();
     const auto polled = ending.tell_all(consumers, "poll");
     if (!polled) return false;
+    Ending::Group blocked;
     for (const auto& [client, answer] : *polled) {
-      if (answer.contains("error") && answer.at("error").at("code") != "Timeout")
-        consumers.members.erase(client);
+      if (!answer.contains("error") || answer.at("error").at("code") == "Timeout") continue;
+      consumers.members.erase(client);
+      if (answer.at("error").at("code") == "SchemaSerializationError") blocked.members.insert(client);
     }
     if (consumers.members.empty()) return true;
+    // A consumer that cannot read a message keeps it from the others for as long as it is connected.
+    if (!blocked.members.empty() && !ending.tell_all(blocked, "remove_client")) return false;
     const auto told = ending.tell_all(consumers, "acknowledge");
     if (!told) return false;
     ending.note_awaited("the subscription '" + name + "' of " + topic + " has unacknowledged messages");
