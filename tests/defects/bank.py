@@ -51,7 +51,8 @@ runs are those of all searches up to the failure. Seeds run in parallel, so that
 version 0.5.0, and a patch without a row is newer.
 
 A seed now gives another scenario than in that version, so a defect is found at another seed.
-`late-subscription-in-the-way` has not been found within 1,000 seeds.
+`late-subscription-in-the-way`, `late-batch-is-taken`, `share-lost-fetch-archives`, `reset-keeps-compacted-copy` and
+`shared-epoch-is-dropped` have not been found within 1,000 seeds.
 
 | Defect | What is wrong | Found by | Runs | Failed check | Steps before → after shrinking |
 |---|---|---|---|---|---|
