@@ -12,7 +12,6 @@
 #include "harness/host/config/config_file.h"
 #include "harness/host/config/image_settings.h"
 #include "harness/host/config/named_options.h"
-#include "harness/host/system/environment.h"
 #include "sim/broker/settings.h"
 #include "sim/config/rows.h"
 #include "sim/formats/token/token.h"
@@ -378,15 +377,6 @@ Status take_feature(const std::string& text, cluster::ClusterOptions& options) {
   }
   options.features[text.substr(0, equals)] = number;
   return ok_status();
-}
-
-Variables own_environment() {
-  Variables variables;
-  for (const std::string& text : environment_with({})) {
-    const std::size_t equals = text.find('=');
-    if (equals != std::string::npos) variables[text.substr(0, equals)] = text.substr(equals + 1);
-  }
-  return variables;
 }
 
 StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {

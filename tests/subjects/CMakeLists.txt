@@ -12,6 +12,7 @@ endfunction()
 
 add_subject(options "scenario;quick" test_options.py)
 add_subject(exports "scenario;quick" test_exports.py)
+add_subject(env_files "scenario;merge" test_env_files.py)
 foreach(name entry_formats storage schemas conversions images pulsar_listeners)
   add_subject(${name} "interop;registry;merge" with_clients.py test_${name})
 endforeach()

@@ -7,13 +7,18 @@
 
 #include "harness/core/journal/text_file.h"
 #include "harness/core/timeline/text.h"
-#include "harness/host/config/image_settings.h"
+#include "harness/host/config/env_values.h"
+#include "sim/pulsar/policies/broker_settings.h"
 
 namespace wt::harness {
 namespace {
 
 constexpr std::string_view kBlanks = " \t\f";
 constexpr std::size_t kMaxFile_bytes = std::size_t{1} << 20;
+// A hint compares its name with all known ones, and nobody reads more notes.
+constexpr std::size_t kMostHints = 100;
+
+using NamedProperty = std::pair<std::string, Property>;
 
 Status bad_config_file(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
@@ -41,7 +46,8 @@ void append_utf8(std::uint32_t code, std::string& out) {
 }
 
 // The name ends at the first '=', ':' or blank that is not escaped.
-Status take_property(std::string_view text, std::uint64_t line, std::map<std::string, Property>& out) {
+StatusOr<NamedProperty> parse_property(std::string_view text, std::uint64_t line) {
+  const std::size_t whole_size = text.size();
   // Every item of a compose file's list would have the name "-", and the cluster would start without them.
   if (text.starts_with("- ") && text.find('=') != std::string_view::npos) text = after_blanks(text.substr(2));
   constexpr std::string_view kExport = "export ";  // A file of variables may be meant for a shell too.
@@ -54,6 +60,7 @@ Status take_property(std::string_view text, std::uint64_t line, std::map<std::st
   while (end < text.size() && std::string_view("=: \t\f").find(text[end]) == std::string_view::npos)
     end += text[end] == '\\' ? 2 : 1;
   std::string_view rest = after_blanks(text.substr(std::min(end, text.size())));
+  const bool has_value = !rest.empty();
   if (rest.starts_with('=') || rest.starts_with(':')) rest = after_blanks(rest.substr(1));
   const StatusOr<std::string> name = unescape_property(text.substr(0, end));
   const StatusOr<std::string> value = unescape_property(rest);
@@ -61,15 +68,66 @@ Status take_property(std::string_view text, std::uint64_t line, std::map<std::st
     const Status& problem = name.ok() ? value.status() : name.status();
     return bad_config_file("line " + std::to_string(line) + ": " + std::string(message_of(problem)));
   }
-  out[*name] = {*value, line};
-  return ok_status();
+  return NamedProperty(*name, {.value = *value,
+                               .line = line,
+                               .written = has_value ? std::optional<std::string>(rest) : std::nullopt,
+                               .is_exported = text.size() < whole_size});
 }
 
-// Compose drops the quotes around a value, and a comment after it.
-std::string value_of_variable(const std::string& text) {
-  if (!text.starts_with('"') && !text.starts_with('\'')) return text.substr(0, text.find(" #"));
-  const std::size_t end = text.rfind(text.front());
-  return end == 0 ? text : text.substr(1, end - 1);
+StatusOr<std::vector<std::string>> read_config_lines(std::istream& input) {
+  std::vector<std::string> lines;
+  TextReader reader(input);
+  std::size_t size_bytes = 0;
+  for (std::string line; reader.next_line(line); lines.push_back(line)) {
+    size_bytes += line.size() + 1;
+    if (size_bytes > kMaxFile_bytes) return bad_config_file("it is larger than 1 MiB");
+  }
+  if (!reader.status().ok()) return reader.status();
+  return lines;
+}
+
+// Moves `next` past comments and blank lines, and returns whether a line is left.
+bool find_property(const std::vector<std::string>& lines, std::size_t& next) {
+  for (; next < lines.size(); ++next) {
+    const std::string_view text = after_blanks(lines[next]);
+    if (!text.empty() && text != "\\" && !text.starts_with('#') && !text.starts_with('!')) return true;
+  }
+  return false;
+}
+
+StatusOr<NamedProperty> take_property(const std::vector<std::string>& lines, std::size_t& next) {
+  const std::size_t first_line = next + 1;
+  std::string joined;
+  while (next < lines.size()) {
+    const std::string_view text = after_blanks(lines[next++]);
+    joined += text;
+    if (!is_continued(text)) break;
+    joined.pop_back();
+  }
+  return parse_property(joined, first_line);
+}
+
+StatusOr<std::map<std::string, Property>> properties_in(const std::vector<std::string>& lines) {
+  std::map<std::string, Property> properties;
+  for (std::size_t next = 0; find_property(lines, next);) {
+    StatusOr<NamedProperty> one = take_property(lines, next);
+    if (!one.ok()) return one.status();
+    properties[one->first] = std::move(one->second);
+  }
+  return properties;
+}
+
+// A quote that is never closed takes no further line.
+void take_quoted_lines(const std::vector<std::string>& lines, std::size_t& next, std::string& written) {
+  if (!begins_with_quote(written) || find_unescaped(written.substr(1), written.front()) != std::string::npos)
+    return;
+  for (std::size_t last = next; last < lines.size(); ++last) {
+    const std::size_t quote = find_unescaped(lines[last], written.front());
+    if (quote == std::string::npos) continue;
+    if (!is_blank_or_comment(std::string_view(lines[last]).substr(quote + 1))) return;
+    while (next <= last) written += "\n" + lines[next++];
+    return;
+  }
 }
 
 // A file of another kind would otherwise yield nothing but warnings about unknown names.
@@ -79,6 +137,58 @@ bool is_setting_name(std::string_view name) {
            (letter >= '0' && letter <= '9') || letter == '.' || letter == '_' || letter == '-' ||
            letter == ':';
   });
+}
+
+Variables variables_among(const std::map<std::string, Property>& properties) {
+  Variables variables;
+  for (const auto& [name, property] : properties) {
+    if (is_setting_name(name) && is_variable_name(name)) variables[name] = property.value;
+  }
+  return variables;
+}
+
+enum class ConfigKind : std::uint8_t { properties, env_file, ambiguous };
+
+// Pulsar's image takes settings under their own names, so its env file can look just like a broker.conf.
+ConfigKind config_kind_of(std::string_view path, const std::map<std::string, Property>& properties) {
+  if (configures_image(variables_among(properties))) return ConfigKind::env_file;
+  const bool has_env_name =
+      path.ends_with(".env") || path.substr(path.find_last_of("/\\") + 1).starts_with(".env");
+  bool has_pulsar_setting = false;
+  bool has_kafka_config = false;
+  bool has_env_syntax = false;
+  for (const auto& [name, property] : properties) {
+    const std::string& value = property.value;
+    const bool is_for_compose = begins_with_quote(value) || value.find("${") != std::string::npos ||
+                                value.find(" #") != std::string::npos;
+    has_pulsar_setting = has_pulsar_setting || pulsar::find_setting(name) != nullptr;
+    has_kafka_config = has_kafka_config || name.find('.') != std::string::npos;
+    has_env_syntax = has_env_syntax || name.starts_with("PULSAR_") || property.is_exported ||
+                     (has_env_name && is_for_compose);
+  }
+  if (!has_pulsar_setting) return ConfigKind::properties;
+  if (has_env_syntax && !has_kafka_config) return ConfigKind::env_file;
+  return has_env_syntax || has_env_name ? ConfigKind::ambiguous : ConfigKind::properties;
+}
+
+Status apply_properties(SessionOptions& options, const std::string& path,
+                        const std::map<std::string, Property>& properties, ConfigKind kind) {
+  const Variables variables = kind == ConfigKind::env_file ? variables_among(properties) : Variables();
+  std::size_t unknown = 0;
+  for (const auto& [name, property] : properties) {
+    if (variables.contains(name)) continue;
+    const std::string place = path + ":" + std::to_string(property.line) + ": ";
+    if (!is_setting_name(name))
+      return bad_config_file(place + "'" + shortened(name, 60) + "' is not the name of a setting.");
+    const StatusOr<bool> known = apply_known_config(options, name, property.value);
+    if (!known.ok()) return bad_config_file(place + std::string(message_of(known.status())));
+    if (!*known)
+      options.cluster.warnings[name] = "The setting '" + name + "' is unknown and has no effect." +
+                                       (++unknown > kMostHints ? "" : setting_hint(name));
+  }
+  const Status applied =
+      kind == ConfigKind::env_file ? apply_image_variables(options, variables) : ok_status();
+  return applied.ok() ? applied : bad_config_file(path + ": " + std::string(message_of(applied)));
 }
 
 }  // namespace
@@ -106,31 +216,31 @@ StatusOr<std::string> unescape_property(std::string_view text) {
 }
 
 StatusOr<std::map<std::string, Property>> read_properties(std::istream& input) {
+  const StatusOr<std::vector<std::string>> lines = read_config_lines(input);
+  if (!lines.ok()) return lines.status();
+  return properties_in(*lines);
+}
+
+StatusOr<std::map<std::string, Property>> read_env_file(const std::vector<std::string>& lines,
+                                                        Variables environment,
+                                                        std::vector<std::string>& notes) {
   std::map<std::string, Property> properties;
-  TextReader reader(input);
-  std::string line;
-  std::string joined;
-  std::uint64_t first_line = 0;
-  std::size_t size_bytes = 0;
-  while (reader.next_line(line)) {
-    size_bytes += line.size() + 1;
-    if (size_bytes > kMaxFile_bytes) return bad_config_file("it is larger than 1 MiB");
-    const std::string_view text = after_blanks(line);
-    if (joined.empty()) {
-      if (text.empty() || text.starts_with('#') || text.starts_with('!')) continue;
-      first_line = reader.line_number();
+  EnvValues values(std::move(environment));
+  for (std::size_t next = 0; find_property(lines, next);) {
+    StatusOr<NamedProperty> one = take_property(lines, next);
+    if (!one.ok()) return one.status();
+    auto& [name, property] = *one;
+    // A Kafka config among the variables stays a property.
+    if (is_variable_name(name) || name.find('.') == std::string::npos) {
+      if (property.written) take_quoted_lines(lines, next, *property.written);
+      StatusOr<EnvValue> value = values.read(name, property.written);
+      if (!value.ok()) return value.status();
+      if (!value->doubt.empty() && notes.size() < kMostHints)
+        notes.push_back(std::to_string(property.line) + ": " + shortened(name, 100) + " " + value->doubt);
+      property.value = std::move(value->text);
     }
-    joined += text;
-    if (is_continued(text)) {
-      joined.pop_back();
-      continue;
-    }
-    if (Status taken = take_property(joined, first_line, properties); !taken.ok()) return taken;
-    joined.clear();
+    properties[name] = std::move(property);
   }
-  if (!reader.status().ok()) return reader.status();
-  if (joined.empty()) return properties;
-  if (Status taken = take_property(joined, first_line, properties); !taken.ok()) return taken;
   return properties;
 }
 
@@ -140,32 +250,24 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   };
   std::ifstream file;
   if (const Status opened = open_text_file(path, file); !opened.ok()) return unreadable(opened);
-  const StatusOr<std::map<std::string, Property>> properties = read_properties(file);
+  const StatusOr<std::vector<std::string>> lines = read_config_lines(file);
+  if (!lines.ok()) return unreadable(lines.status());
+  StatusOr<std::map<std::string, Property>> properties = properties_in(*lines);
   if (!properties.ok()) return unreadable(properties.status());
   if (properties->empty())
     options.cluster.warnings[path] = printable("The file '" + path + "' has no settings.");
-  Variables variables;
-  for (const auto& [name, property] : *properties) {
-    if (is_setting_name(name) && is_variable_name(name)) variables[name] = value_of_variable(property.value);
-  }
-  const bool is_of_image = configures_image(variables);
-  for (const auto& [name, property] : *properties) {
-    if (is_of_image && variables.contains(name)) continue;
-    const std::string place = path + ":" + std::to_string(property.line) + ": ";
-    if (!is_setting_name(name))
-      return bad_config_file(
-          printable(place + "'" + shortened(name, 60) + "' is not the name of a setting."));
-    const StatusOr<bool> known = apply_known_config(options, name,
-                                                    is_of_image && name.find('.') == std::string::npos
-                                                        ? value_of_variable(property.value)
-                                                        : property.value);
-    if (!known.ok()) return bad_config_file(printable(place + std::string(message_of(known.status()))));
-    if (!*known)
-      options.cluster.warnings[name] =
-          "The setting '" + name + "' is unknown and has no effect." + setting_hint(name);
-  }
-  const Status applied = is_of_image ? apply_image_variables(options, variables) : ok_status();
-  return applied.ok() ? applied : bad_config_file(printable(path + ": " + std::string(message_of(applied))));
+  const ConfigKind kind = config_kind_of(path, *properties);
+  std::vector<std::string> notes;
+  if (kind == ConfigKind::env_file) properties = read_env_file(*lines, own_environment(), notes);
+  if (!properties.ok()) return unreadable(properties.status());
+  if (kind == ConfigKind::ambiguous)
+    notes.emplace_back(
+        " It is read as a broker.conf. For the defaults of Pulsar's image, give one setting the prefix "
+        "PULSAR_PREFIX_");
+  const Status applied = apply_properties(options, path, *properties, kind);
+  std::string message(message_of(applied));
+  for (const std::string& note : notes) message += " " + options.notes.emplace_back(path + ":" + note + ".");
+  return applied.ok() ? applied : bad_config_file(printable(message));
 }
 
 }  // namespace wt::harness

@@ -10,6 +10,7 @@
 #include "harness/core/journal/paths.h"
 #include "harness/host/config/config_file.h"
 #include "harness/host/config/kafka_image.h"
+#include "harness/host/system/environment.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/config/catalog.h"
 #include "sim/config/rows.h"
@@ -36,7 +37,7 @@ bool configures_kafka(const Variables& variables) {
 }
 
 Status apply_pulsar_variables(SessionOptions& options, const Variables& variables,
-                              std::vector<std::string>& unused) {
+                              std::set<std::string>& unused) {
   cluster::ClusterOptions& cluster = options.cluster;
   cluster.apache_schema_rules = !cluster.documented_schema_rules;
   cluster.static_configs.try_emplace("transactionCoordinatorEnabled", "false");
@@ -44,7 +45,7 @@ Status apply_pulsar_variables(SessionOptions& options, const Variables& variable
   for (const auto& [variable, value] : variables) {
     const pulsar::SettingDef* const setting = pulsar_setting_of(variable);
     if (setting == nullptr) continue;
-    std::erase(unused, variable);
+    unused.erase(variable);
     if (variables.contains(std::string(kPulsarPrefix) + variable)) continue;
     const StatusOr<bool> known = apply_known_config(options, std::string(setting->name), value);
     if (!known.ok())
@@ -55,8 +56,8 @@ Status apply_pulsar_variables(SessionOptions& options, const Variables& variable
 
 Status translate_variables(SessionOptions& options, Image image, const Variables& variables) {
   if (options.has_default_brokers) options.cluster.brokers = 1;
-  std::vector<std::string> unused;
-  for (const auto& variable : variables) unused.push_back(variable.first);
+  std::set<std::string> unused;
+  for (const auto& variable : variables) unused.insert(variable.first);
   if (image == Image::kafka || configures_kafka(variables)) {
     if (Status applied = apply_kafka_variables(options, variables, unused); !applied.ok()) return applied;
   }
@@ -67,7 +68,7 @@ Status translate_variables(SessionOptions& options, Image image, const Variables
   if (options.advertise.empty() && (options.listen == "0.0.0.0" || options.listen == "127.0.0.1"))
     options.cluster.static_configs.try_emplace("advertisedAddress", "localhost");
   if (!unused.empty())
-    options.cluster.warnings[unused.front()] =
+    options.cluster.warnings[*unused.begin()] =
         "These variables have no effect: " + absl::StrJoin(unused, ", ") + ".";
   return ok_status();
 }
@@ -86,6 +87,15 @@ Status apply_mounted_file(SessionOptions& options, Image image, const Variables&
 }
 
 }  // namespace
+
+Variables own_environment() {
+  Variables variables;
+  for (const std::string& text : environment_with({})) {
+    const std::size_t equals = text.find('=');
+    if (equals != std::string::npos) variables[text.substr(0, equals)] = text.substr(equals + 1);
+  }
+  return variables;
+}
 
 bool is_variable_name(std::string_view name) {
   return !name.empty() && absl::ascii_isupper(static_cast<unsigned char>(name.front()));

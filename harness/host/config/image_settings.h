@@ -14,6 +14,8 @@ using Variables = std::map<std::string, std::string>;
 
 enum class Image : std::uint8_t { kafka, pulsar };
 
+Variables own_environment();
+
 // No setting of a broker begins with a capital letter.
 bool is_variable_name(std::string_view name);
 // Returns whether any variable sets something of a broker, unlike KAFKA_HEAP_OPTS.

@@ -72,7 +72,7 @@ std::string server_login_modules(std::string_view jaas) {
 
 class KafkaImage {
  public:
-  KafkaImage(SessionOptions& options, const Variables& variables, std::vector<std::string>& unused)
+  KafkaImage(SessionOptions& options, const Variables& variables, std::set<std::string>& unused)
       : options_(options), variables_(variables), unused_(unused) {
     for (const auto& [variable, value] : variables) {
       const std::string name = config_of_variable(variable);
@@ -81,7 +81,7 @@ class KafkaImage {
       // Of two variables for one config, all three images take the one with the shorter prefix.
       if (name.empty() || (has_bitnami_prefix && lines_.contains(name))) continue;
       if (absl::StripAsciiWhitespace(value).empty()) {
-        std::erase(unused_, variable);
+        unused_.erase(variable);
       } else {
         lines_[name] = {std::string(absl::StripAsciiWhitespace(value)), variable};
       }
@@ -106,7 +106,7 @@ class KafkaImage {
       if (!known.ok())
         return make_status(known.status().code(), (line.variable.empty() ? "" : line.variable + ": ") +
                                                       std::string(message_of(known.status())));
-      if (*known) std::erase(unused_, line.variable);
+      if (*known) unused_.erase(line.variable);
     }
     if (!options_.cluster.security.sasl()) return ok_status();
     take_jaas_file();
@@ -121,7 +121,7 @@ class KafkaImage {
 
   // Returns the value of a variable that a start script reads.
   std::string take(const std::string& variable) {
-    std::erase(unused_, variable);
+    unused_.erase(variable);
     const auto found = variables_.find(variable);
     return found == variables_.end() ? "" : std::string(absl::StripAsciiWhitespace(found->second));
   }
@@ -288,7 +288,7 @@ class KafkaImage {
 
   SessionOptions& options_;
   const Variables& variables_;
-  std::vector<std::string>& unused_;
+  std::set<std::string>& unused_;
   std::map<std::string, Line> lines_;  // by config
   bool is_bitnami_ = false;
   bool has_tls_ = false;
@@ -311,7 +311,7 @@ bool is_kafka_setting(const std::string& variable) {
 }
 
 Status apply_kafka_variables(SessionOptions& options, const Variables& variables,
-                             std::vector<std::string>& unused) {
+                             std::set<std::string>& unused) {
   return KafkaImage(options, variables, unused).apply();
 }
 

@@ -1,8 +1,8 @@
 // The variables of Apache's, Confluent's and Bitnami's Kafka images, and what their start scripts derive.
 #pragma once
 
+#include <set>
 #include <string>
-#include <vector>
 
 #include "harness/host/config/image_settings.h"
 
@@ -14,6 +14,6 @@ bool is_kafka_setting(const std::string& variable);
 
 // Removes each variable from `unused` that has an effect or a warning of its own.
 Status apply_kafka_variables(SessionOptions& options, const Variables& variables,
-                             std::vector<std::string>& unused);
+                             std::set<std::string>& unused);
 
 }  // namespace wt::harness

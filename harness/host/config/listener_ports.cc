@@ -225,7 +225,7 @@ Status take_sockets(const SessionOptions& options, SimulatedCluster& simulated, 
 
 std::vector<std::string> listener_notes(const SessionOptions& options, const SimulatedCluster& simulated,
                                         const DriverOptions& driver) {
-  std::vector<std::string> notes;
+  std::vector<std::string> notes = options.notes;
   if (options.resumed) return notes;
   const cluster::SecurityOptions& security = options.cluster.security;
   const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();

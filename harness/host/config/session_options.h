@@ -23,6 +23,7 @@ struct SessionOptions : CoreOptions {
   bool holds_clients = false;        // No client is accepted before Driver::admit_clients().
   bool has_default_brokers = false;  // Nobody has chosen their number, so an image's variables make it 1.
   TlsOptions tls;                    // These apply when the security protocol has TLS.
+  std::vector<std::string> notes;    // These warnings are only printed, so they fail no strict run.
 };
 
 // Takes one line of a server.properties or a broker.conf. A setting without effect goes to the cluster's

@@ -1,0 +1,1 @@
+wt_fuzz(env_file env_file_fuzz.cc DEPS embed)
