@@ -104,7 +104,6 @@ class Lookout {
     seen.problems = problems_of(session.simulated());
     if (session.recording().where == RecordingOptions::Where::file)
       seen.problems.recording = session.recording_problem();
-    seen.problems.is_crowded = session.driver().stats().connections_turned_away > 0;
     for (const TurnedAway& away : session.driver().turned_away())
       seen.problems.confused[away.connection] = tls_complaint(session.simulated(), away.listener, away.why);
     seen.ready.store(true);

@@ -99,8 +99,6 @@ std::string tls_complaint(const SimulatedCluster& simulated, std::size_t listene
 
 void ProblemTeller::tell(const Problems& problems) {
   constexpr std::size_t kMostTold = 10'000;
-  if (problems.is_crowded && !std::exchange(is_crowd_told_, true))
-    (void)complain("connections are rejected: there are more than 'ulimit -n' or max.connections allows");
   for (const auto& [connection, sentence] : problems.confused) {
     if (confused_.size() < kMostTold && confused_.insert(connection).second) (void)complain(sentence);
   }

@@ -29,7 +29,6 @@ struct Problems {
   Status recording;
   std::map<ConnectionId, std::string> confused;  // These clients speak another protocol than the listener.
   std::set<std::string> waited_for;              // Clients have waited for these in vain.
-  bool is_crowded = false;                       // Connections were rejected for their number.
 };
 
 // Returns those that the simulation knows of. The host adds the others.
@@ -45,7 +44,6 @@ class ProblemTeller {
  private:
   std::set<ConnectionId> confused_;
   std::set<std::string> waited_for_;
-  bool is_crowd_told_ = false;
   bool is_finding_told_ = false;
   bool is_recording_told_ = false;
 };

@@ -7,7 +7,14 @@
 namespace wt::harness {
 namespace {
 
-Status ended_by_finding() {
+bool has_run_out_of_memory(const Kernel& kernel) {
+  return kernel.finding() && kernel.finding()->message == std::bad_alloc().what();
+}
+
+Status ended_by_finding(const Kernel& kernel) {
+  if (has_run_out_of_memory(kernel))
+    return make_status(StatusCode::kFailedPrecondition,
+                       "the process has run out of memory, which has ended the run");
   return make_status(StatusCode::kFailedPrecondition, "a finding has ended the run");
 }
 
@@ -41,10 +48,11 @@ void Runner::run_callbacks() {
 
 void Runner::execute(std::string request, Callback<StatusOr<std::string>> done) {
   enqueue([this, request = std::move(request), done = exactly_once(std::move(done))] {
-    StatusOr<std::string> response = ended_by_finding();
+    StatusOr<std::string> response = ended_by_finding(kernel_);
     if (!over_) {
       const Status allowed = command_check_ ? command_check_(request) : ok_status();
       response = allowed.ok() ? StatusOr<std::string>(record_and_execute(request)) : allowed;
+      if (has_run_out_of_memory(kernel_)) response = ended_by_finding(kernel_);
     }
     after_turn_.emplace_back([done, response = std::move(response)]() mutable { done(std::move(response)); });
   });
@@ -61,7 +69,7 @@ void Runner::advance(DurationNs by_ns, bool silence_counts, Callback<Status> don
 void Runner::begin_advance(Advance advance) {
   advancing_ = std::move(advance.done);
   advance_start_ns_ = kernel_.now();
-  if (over_) return complete_advance(ended_by_finding());
+  if (over_) return complete_advance(ended_by_finding(kernel_));
   if (guest_ != nullptr) {
     run_until([] { return false; }, saturating_add(kernel_.now(), advance.by_ns));
     return complete_advance(ok_status());

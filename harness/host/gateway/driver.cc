@@ -2,6 +2,7 @@
 
 #include "harness/host/gateway/socket_settings.h"
 #include "harness/host/system/files.h"
+#include "harness/host/system/sockets.h"
 #include "harness/host/system/test_run.h"
 #include "harness/host/system/this_process.h"
 
@@ -50,10 +51,22 @@ StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const Listene
   // A port that cannot be listened on is an error now, not when the broker comes up.
   if (Status listens = (*listener)->listen(); !listens.ok()) return listens;
   ListenerAddress address = advertised_address(socket, spec, (*listener)->port());
+  // Under `wavetank test`, the ports are simulated.
+  if (socket.port == address.port && !is_in_test_run() && is_taken_on_ipv6_loopback(socket.port)) {
+    const std::string port = std::to_string(socket.port);
+    warn_of_machine("machine.port." + port,
+                    "Another server listens on [::1]:" + port + ", so clients of localhost:" + port +
+                        " may reach it instead of this cluster. Stop it, or choose another port.");
+  }
   const std::lock_guard lock(addresses_mutex_);
   addresses_.push_back(address);
   listeners_.push_back(std::move(*listener));
   return address;
+}
+
+// The test is not at fault, so this fails no strict run.
+void Driver::warn_of_machine(const std::string& name, const std::string& message) {
+  kernel_.warnings().add(name, message, kernel_.now(), /*refused=*/true);
 }
 
 bool Driver::set_listening(std::size_t index, bool listening) {

@@ -157,6 +157,7 @@ class Driver final : private Host {
   // driver.cc: life and turns
   StatusOr<ListenerAddress> open_listener(std::size_t index, const ListenerSpec& spec) override;
   bool set_listening(std::size_t index, bool listening) override;
+  void warn_of_machine(const std::string& name, const std::string& message);
   void run_thread();
   void turn(DurationNs at_most_wall_ns);
   void on_finding() override;

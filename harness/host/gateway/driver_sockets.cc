@@ -48,6 +48,9 @@ void Driver::accept_from(Listener& listener) {
     if (descriptor < 0) return;
     if (connections_.size() >= options_.max_connections || descriptor >= end_of_descriptors_) {
       ++stats_.connections_turned_away;
+      warn_of_machine(
+          "machine.connections",
+          "New connections are rejected: there are more than 'ulimit -n' or max.connections allows.");
       close_socket(descriptor);
       continue;
     }
@@ -75,6 +78,9 @@ void Driver::accept_from(Listener& listener) {
 // it and the poller does not report it for ever.
 void Driver::turn_away(Listener& listener) {
   ++stats_.connections_turned_away;
+  warn_of_machine("machine.descriptors",
+                  "New connections are rejected: this process has no file descriptor left. Raise 'ulimit "
+                  "-n', or close clients.");
   if (spare_descriptor_ < 0) return;
   close_file(spare_descriptor_);
   const int descriptor = accept_socket(listener.descriptor());

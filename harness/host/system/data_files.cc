@@ -67,7 +67,7 @@ LoadSource load_source_in(const std::string& argument) {
 }
 
 json::object load_file(const std::string& argument, const LoadFileOptions& options,
-                       const ExecuteCommand& execute, const TransferProgress& progress) {
+                       const ExecuteCommand& execute, const TransferProgress& progress) try {
   const auto [path, topic] = load_source_in(argument);
   const std::string context = "Cannot load '" + path + "': ";
   std::ifstream file;
@@ -104,6 +104,8 @@ json::object load_file(const std::string& argument, const LoadFileOptions& optio
     if (progress != nullptr && !progress(total_bytes))
       return file_error("interrupted", context + "it was interrupted. Nothing was loaded.");
   }
+} catch (const std::bad_alloc&) {
+  return file_error("stopped", "Cannot load '" + argument + "': the process has run out of memory.");
 }
 
 json::object write_page(int descriptor, const std::string& name, const std::string& response,

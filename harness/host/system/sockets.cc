@@ -56,6 +56,24 @@ StatusOr<int> bind_socket(const std::string& host, std::uint16_t port) {
   return socket;
 }
 
+bool is_taken_on_ipv6_loopback(std::uint16_t port) {
+  native::start_sockets();
+  const auto is_taken = [port](const char* host) {
+    sockaddr_in6 address{};
+    address.sin6_family = AF_INET6;
+    address.sin6_port = htons(port);
+    ::inet_pton(AF_INET6, host, &address.sin6_addr);
+    const int socket = native::open_socket(AF_INET6);
+    if (socket < 0) return false;
+    const absl::Cleanup close = [socket] { close_socket(socket); };
+    set_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+    allow_port_reuse(socket);
+    return ::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+           native::last_error() == native::kAddressInUse;
+  };
+  return is_taken("::1") || (native::kBindsBesideWildcard && is_taken("::"));
+}
+
 std::uint16_t port_of_socket(int socket) {
   sockaddr_in address{};
   socklen_t size_bytes = sizeof address;

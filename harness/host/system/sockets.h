@@ -15,6 +15,8 @@ namespace wt::harness {
 
 // Returns a socket that does not block and does not listen yet. With port 0, the system chooses a free one.
 StatusOr<int> bind_socket(const std::string& host, std::uint16_t port);
+// Returns whether a server has this port on ::1. It finds that out without connecting.
+bool is_taken_on_ipv6_loopback(std::uint16_t port);
 std::uint16_t port_of_socket(int socket);
 // Lets a socket bind a port on which the connections of its last user linger.
 void allow_port_reuse(int socket);

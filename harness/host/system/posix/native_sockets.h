@@ -52,9 +52,10 @@ inline void close(int socket) {
 #ifdef WT_LINUX_FEATURES
 
 inline constexpr bool kCanStopListening = true;
+inline constexpr bool kBindsBesideWildcard = false;
 
-inline int open_socket() {
-  return open_own([] { return ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0); });
+inline int open_socket(int family = AF_INET) {
+  return open_own([family] { return ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0); });
 }
 
 inline int accept_non_blocking(int listener) {
@@ -68,14 +69,15 @@ inline bool open_socket_pair(std::array<int, 2>& ends) {
 #else
 
 inline constexpr bool kCanStopListening = false;
+inline constexpr bool kBindsBesideWildcard = true;
 
 inline int closed_on_exec(int socket) {
   if (socket >= 0) ::fcntl(socket, F_SETFD, FD_CLOEXEC);
   return socket;
 }
 
-inline int open_socket() {
-  return open_own([] { return closed_on_exec(::socket(AF_INET, SOCK_STREAM, 0)); });
+inline int open_socket(int family = AF_INET) {
+  return open_own([family] { return closed_on_exec(::socket(family, SOCK_STREAM, 0)); });
 }
 
 inline int accept_non_blocking(int listener) {

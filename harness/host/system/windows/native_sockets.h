@@ -20,6 +20,7 @@ inline constexpr int kBothDirections = SD_BOTH;
 // Lingering connections never hold a port here, and SO_REUSEADDR would let two servers share one.
 inline constexpr bool kNeedsPortReuse = false;
 inline constexpr bool kCanStopListening = false;
+inline constexpr bool kBindsBesideWildcard = true;
 
 inline void start_sockets() {
   WSADATA details;
@@ -49,9 +50,9 @@ inline void close(int socket) {
   ::closesocket(socket);
 }
 
-inline int open_socket() {
+inline int open_socket(int family = AF_INET) {
   return static_cast<int>(
-      ::WSASocketW(AF_INET, SOCK_STREAM, 0, nullptr, 0, WSA_FLAG_OVERLAPPED | WSA_FLAG_NO_HANDLE_INHERIT));
+      ::WSASocketW(family, SOCK_STREAM, 0, nullptr, 0, WSA_FLAG_OVERLAPPED | WSA_FLAG_NO_HANDLE_INHERIT));
 }
 
 inline int accept_non_blocking(int listener) {

@@ -13,6 +13,7 @@ using namespace wt::harness;
 
 TEST_CASE("without free descriptors a connection is closed and the gateway lives on") {
   Rig rig;
+  rig.sim->kernel().warnings().set_strict(true);
   REQUIRE(rig.driver.start().ok());
   Client before(rig.port());
   CHECK(before.ask("e") == "e");
@@ -32,6 +33,10 @@ TEST_CASE("without free descriptors a connection is closed and the gateway lives
   REQUIRE(late.connect(rig.port()));
   CHECK(late.ask("e") == "e");
   rig.driver.stop();
+  const Warnings& warnings = rig.sim->kernel().warnings();
+  REQUIRE(warnings.all().size() == 1);
+  CHECK(warnings.all().front().message.find("no file descriptor left") != std::string::npos);
+  CHECK(warnings.failures() == 0);
   check_replay(rig);
 }
 
