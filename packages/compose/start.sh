@@ -1,13 +1,27 @@
 #!/bin/bash
-# Stands in for the start scripts of Kafka's and Pulsar's images, which a compose file's `command` may name.
+# The image's command. It also stands in for the start scripts of Kafka's and Pulsar's images, which a compose file may name.
 serve=(/wavetank serve --listen 0.0.0.0 --control-port 8079)
 # A client that outlives the container takes equal topic ids for the old topics, and keeps their epochs.
 [[ " $*" == *" --seed"* ]] || serve+=(--seed "$SRANDOM")
+
+serve_kafka() {
+  local listeners="${KAFKA_LISTENERS:-$KAFKA_CFG_LISTENERS}"
+  local names="${KAFKA_CONTROLLER_LISTENER_NAMES:-${KAFKA_CFG_CONTROLLER_LISTENER_NAMES:-CONTROLLER}}"
+  # Health checks connect to the controller's port. Further brokers or controllers would need the same ports.
+  if [[ ! " $*" =~ \ --(brokers|controller|port) && "$listeners" == *,* && ",${listeners// /}" =~ ,"${names%%,*}"://[^,]*:([0-9]+) ]]; then
+    serve+=(--controller-port "${BASH_REMATCH[1]}")
+  fi
+  if [ -n "$(compgen -G '/docker-entrypoint-initdb.d/*')" ]; then
+    echo "wavetank: warning: The scripts in /docker-entrypoint-initdb.d do not run. Create topics with '/run.sh --topic NAME'." >&2
+  fi
+  exec "${serve[@]}" --image kafka "$@"
+}
+
 case "${0##*/}" in
   entrypoint.sh) exec "$@" ;;
   apply-config-from-env.py) exit 0 ;;  # The program reads the variables itself.
   pulsar) ;;
-  *) exec "${serve[@]}" --image kafka "$@" ;;
+  *) serve_kafka "$@" ;;
 esac
 
 if [ "$1" != standalone ]; then

@@ -10,16 +10,16 @@ from .root import add_system_libraries
 CONFIG = {
     # As in the replaced images, there is no entry point, so that a compose file's `command` is the whole command.
     "Entrypoint": [],
-    "Cmd": ["/wavetank", "serve", "--listen", "0.0.0.0", "--control-port", "8079", "--image", "kafka"],
+    "Cmd": ["/run.sh"],
     "Env": ["PATH=/bin:/usr/bin:/pulsar/bin:/"],
     "WorkingDir": "/pulsar",
     "StopSignal": "SIGTERM",
     "User": "1000:1000",
     "ExposedPorts": {f"{port}/tcp": dict[str, str]() for port in (6650, 8079, 8080, 9092)},
 }
-_APPLETS = """awk cat chmod cp cut echo false grep head hostname ls mkdir nc netstat rm sed sleep tail test timeout
-    touch tr true wc wget"""
-_KAFKA_TOOLS = ("kafka-topics", "kafka-broker-api-versions", "kafka-cluster", "kafka-configs")
+_APPLETS = """awk cat chmod cp cut echo false grep head hostname ls mkdir netstat rm sed sleep tail test timeout
+    touch tr true wc"""
+_KAFKA_TOOLS = ("kafka-topics", "kafka-broker-api-versions", "kafka-cluster", "kafka-configs", "kafka-metadata-quorum")
 _SCRIPTS = {
     "start.sh": [
         "etc/kafka/docker/run",
@@ -33,9 +33,10 @@ _SCRIPTS = {
     ],
     "health.sh": [
         "pulsar/bin/pulsar-admin",
-        *(f"{folder}/{tool}" for folder in ("bin", "usr/bin") for tool in ("cub", "curl", *_KAFKA_TOOLS)),
+        *(f"{folder}/{tool}" for folder in ("bin", "usr/bin") for tool in ("cub", *_KAFKA_TOOLS)),
         *(f"{folder}/bin/{tool}.sh" for folder in ("usr", "opt/kafka", "opt/bitnami/kafka") for tool in _KAFKA_TOOLS),
     ],
+    "network.sh": [f"{folder}/{tool}" for folder in ("bin", "usr/bin") for tool in ("curl", "nc", "wget")],
 }
 _WRITABLE = (
     "etc/kafka",
@@ -55,7 +56,8 @@ def _link(path: Path, target: str) -> None:
 def add_commands(place: Place, root: Path) -> None:
     (root / "bin").mkdir()
     for program in ("bash", "busybox"):
-        shutil.copy2(place.sysroot / "bin" / program, root / "bin")
+        folder = "bin" if (place.sysroot / "bin" / program).exists() else "usr/bin"
+        shutil.copy2(place.sysroot / folder / program, root / "bin")
         add_system_libraries(place, root, needed(root / "bin" / program))
     # Debian's two packages of BusyBox exclude each other.
     busybox = "busybox" if needed(root / "bin/busybox") else "busybox-static"
@@ -65,6 +67,7 @@ def add_commands(place: Place, root: Path) -> None:
         )
     _link(root / "bin/sh", "bash")
     _link(root / "usr/bin/env", "../../bin/busybox")
+    _link(root / "pulsar/opt", "../opt")  # Kafka's images work in /, so their checks say ./opt/kafka/bin.
     for applet in _APPLETS.split():
         _link(root / "bin" / applet, "busybox")
     for script, names in _SCRIPTS.items():
@@ -75,3 +78,6 @@ def add_commands(place: Place, root: Path) -> None:
     for name in _WRITABLE:
         (root / name).mkdir(parents=True, exist_ok=True)
         (root / name).chmod(0o777)
+    # The cluster listens on IPv4, and BusyBox tries only the first address of a name.
+    (root / "etc/gai.conf").write_text("precedence ::ffff:0:0/96 100\n")
+    (root / "etc/host.conf").write_text("multi on\n")

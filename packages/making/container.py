@@ -7,6 +7,7 @@ import re
 import tarfile
 
 from . import compose
+from .compose_check import check_compose
 from .place import CheckFailed, examples, missing, run
 from .root import emulated, make_root, run_inside
 
@@ -85,30 +86,10 @@ def unpack(place, kind):
     return root, command
 
 
-def check_compose(place):
-    """The image's ports are fixed, so it gets a network of its own."""
-    root, command = unpack(place, "compose")
-    (root / "dev").mkdir()
-    (root / "dev/null").touch()  # A shell's background job reads this file.
-    for start, health, expected in (
-            (" ".join(command["Cmd"]), "kafka-broker-api-versions --bootstrap-server kafka:9092", "kafka:9092"),
-            ("/entrypoint.sh /run.sh --topic orders", "/opt/kafka/bin/kafka-topics.sh --list", "orders"),
-            ("/etc/confluent/docker/run", "kafka-cluster cluster-id", "Cluster ID: shop"),
-            ("bin/pulsar standalone -nss", "bin/pulsar-admin brokers healthcheck && pulsar-admin clusters list", "okwest"),
-            ("bin/pulsar standalone -a broker", "curl -sf 127.0.0.1:8080/admin/v2/clusters/west", "pulsar://broker:6650")):
-        script = (f"export {command['Env'][0]}; cd {command['WorkingDir']}; {health} && exit 1; {start} >/tmp/output & "
-                  f"for i in {{1..300}}; do sleep 0.1; {health} && break; done; kill $!; wait")
-        told = run("unshare", "-n", "sh", "-c", 'busybox ip link set lo up && exec "$@"', "sh",
-                   "chroot", f"--userspec={command['User']}", root, "/bin/bash", "-c", script, LC_ALL="C",
-                   KAFKA_ADVERTISED_LISTENERS="PLAINTEXT://kafka:9092", CLUSTER_ID="shop", PULSAR_PREFIX_clusterName="west")
-        if expected not in told:
-            raise CheckFailed(f"after '{start}', '{health}' says: {told}")
-
-
 def check(place):
     """Runs the image's own files as a container would, without an engine."""
     if not place.architecture.is_foreign:
-        check_compose(place)
+        check_compose(*unpack(place, "compose"))
     root, command = unpack(place, "container")
     # The ports of the image may be taken on this machine.
     options = ["0" if word.isdecimal() else word for word in command["Cmd"]]
@@ -116,7 +97,7 @@ def check(place):
                       "--", *emulated(place, root, "/wavetank", "version"), user=command["User"])
     if "wavetank" not in told:
         raise CheckFailed(f"the image's command says: {told}")
-    time_s = 60 if place.architecture.is_foreign else 1  # At least one run must end.
+    time_s = 60 if place.architecture.is_foreign else 5  # At least one run must end, also on a busy machine.
     told = run_inside(place, root, *command["Entrypoint"], *job_arguments(place), "--time", time_s, user=command["User"])
     if '"planned"' not in told:
         raise CheckFailed(f"a pod of the Job says: {told}")
