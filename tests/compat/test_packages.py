@@ -8,9 +8,11 @@ import re
 import sys
 import unittest
 
-from released import PROGRAM, ROOT, promised
+from python_names import python_names
+from released import PROGRAM, ROOT, gone
 
 PACKAGES = ROOT / "packages"
+JAVA_INTERNALS = re.compile(r"wavetank\.(adapter\.|embedded\.|spring\.|testcontainers\.(spring\.|Abstract))")
 
 
 # --- Python: the real objects ---
@@ -103,28 +105,41 @@ def node_names():
 def java_signature(text):
     """A declaration without what does not concern callers: modifiers, annotations and the names of parameters."""
     text = re.sub(r"@\w+(\([^)]*\))? |\b(public|final|synchronized|default) ", "", text.replace("( ", "("))
-    if text.startswith("class "):
-        return " ".join(text.split()[:2])
+    text = text.partition(" = ")[0]
+    if found := re.match(r"(static |abstract )*class \w+", text):
+        return found[0]
     if text.startswith("record "):
         return text.partition(" implements ")[0]
     return re.sub(r" \w+(?=[,)])(?![^<(]*>)", "", text)
 
 
 def java_names():
-    members, bases = {}, {}
-    for file in (PACKAGES / "java" / "src" / "main" / "java").rglob("*.java"):
-        package = ".".join(file.relative_to(PACKAGES / "java" / "src" / "main" / "java").parts[:-1])
-        for blocks, text in declarations(file.read_text(encoding="utf-8")):
+    """Returns the members and the bases of each type, and the lines of surface/java.txt for those that users name."""
+    members, bases, public = {}, {}, set()
+    for file in sorted((PACKAGES / "java").glob("**/src/main/java/**/*.java")):
+        if not {"tests", "target"}.isdisjoint(file.relative_to(PACKAGES).parts):
+            continue
+        package = file.parent.as_posix().rpartition("/src/main/java/")[2].replace("/", ".")
+        source = file.read_text(encoding="utf-8")
+        imported = {name: whole for whole, name in re.findall(r"import ([\w.]+\.(\w+));", source)}
+        for blocks, text in declarations(source):
             types = [re.search(r"\b(?:class|record|interface|enum) (\w+)", head) for head in blocks or [text]]
             if not all(types):
                 continue
             owner = ".".join([package, *(found[1] for found in types)])
             if not blocks:
-                supertypes = re.findall(r"\w+", "".join(re.split(r"\b(?:extends|implements)\b", text)[1:]))
-                bases[owner] = [f"{package}.{name}" for name in supertypes]
+                plain = re.sub(r"<(?:[^<>]|<[^<>]*>)*>", "", text)
+                supertypes = re.findall(r"[\w.]+", "".join(re.split(r"\b(?:extends|implements)\b", plain)[1:]))
+                bases[owner] = [imported.get(name, f"{package}.{name}") for name in supertypes]
             if re.search(r"\b(public|default)\b", text):
                 members.setdefault(owner, set()).add(java_signature(text))
-    return {owner: inherited(members, bases, owner) for owner in members}, bases
+                if re.search(r"\bpublic\b", (blocks or [text])[0]) and not JAVA_INTERNALS.match(owner):
+                    public.add(owner)
+    whole = {owner: inherited(members, bases, owner) for owner in members}
+    # An adapter gets its methods from internal classes, whose own names are not promised.
+    lines = {f"{owner}: {member}" for owner in public for member in whole[owner]
+             if member in members[owner] or re.match(r"(?!record ).* \w+\(", member)}
+    return whole, bases, lines
 
 
 class Packages(unittest.TestCase):
@@ -133,20 +148,21 @@ class Packages(unittest.TestCase):
     def test_python(self):
         os.environ["WAVETANK_PROGRAM"] = PROGRAM
         sys.path.insert(0, str(PACKAGES / "python"))
+        importlib.import_module("wavetank.testcontainers")
+        changed = gone("python", python_names(PACKAGES / "python" / "wavetank"))
         with importlib.import_module("wavetank").start() as tank:
-            self.assertEqual([line for line in promised("python") if not python_has(line, tank)], [])
+            self.assertEqual([line for line in changed if not python_has(line, tank)], [])
             for line in ["wavetank.tank.Wavetank.never", "wavetank.tank.Wavetank.crash(number)",
                          "wavetank.tank.Wavetank.crash()", "wavetank.tank.Wavetank.partition(topic, partition=1)"]:
                 self.assertFalse(python_has(line, tank), line)
 
     def test_node(self):
-        present = node_names()
-        self.assertEqual([line for line in promised("node") if line not in present], [])
+        self.assertEqual(gone("node", node_names()), [])
 
     def test_java(self):
-        members, bases = java_names()
+        members, bases, lines = java_names()
         missing = []
-        for line in promised("java"):
+        for line in gone("java", lines):
             owner, _, text = line.partition(": ")
             supertypes = re.findall(r"\w+", "".join(re.split(r"\b(?:extends|implements)\b", text)[1:]))
             if (java_signature(text) not in members.get(owner, ())
