@@ -56,7 +56,8 @@ wt_install_public(wavetank_shared wavetank)
 add_library(wavetank::wavetank ALIAS wavetank_shared)
 add_library(wavetank::c ALIAS wavetank_shared_c)
 if(wt_program_lacks)
-  wt_install_command(command ${wt_program_lacks})
+  wt_install_hint(command ${wt_program_lacks})
+  string(REPLACE "\n " " and" command "${command}")
   file(CONFIGURE OUTPUT no_program.c CONTENT
        "#error wavetank::program needs these packages, or their equivalents: ${command}\n")
   add_executable(wavetank_program EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/no_program.c)
@@ -104,31 +105,27 @@ endif()
 wt_install_program(wavetank)
 
 # The same program and library for other machines (packages/making/link_portable.py). `./dev package` asks for them.
-find_package(Python3 COMPONENTS Interpreter QUIET)
-# They need the archives of all libraries. Debian has them, whereas conda-forge has none for RE2.
-cmake_path(REPLACE_FILENAME WT_RE2 libre2.a OUTPUT_VARIABLE re2_archive)
-if(WT_LINUX_FEATURES AND Python3_FOUND AND EXISTS ${re2_archive} AND NOT WT_SANITIZE)
+if(WT_LINKS_PORTABLE_PROGRAM)
   add_executable(wavetank_portable EXCLUDE_FROM_ALL cli/program/main.cc cli/program/portable/stand_ins.cc)
   wt_precompile(wavetank_portable)
   target_link_libraries(wavetank_portable PRIVATE wt_tools wt_small_objects)
   # Every test starts this program, and relocating it would cause over a third of the page faults of that start.
   target_link_options(wavetank_portable PRIVATE -no-pie)
-
+  wt_link_portably(wavetank_portable)
+endif()
+if(WT_LINKS_PORTABLE_LIBRARY)
   add_library(wavetank_portable_library SHARED EXCLUDE_FROM_ALL $<TARGET_OBJECTS:wt_embed>
               cli/program/portable/library_stand_ins.cc)
   target_link_libraries(wavetank_portable_library PRIVATE wt_embed)
   set_target_properties(wavetank_portable_library PROPERTIES
     LIBRARY_OUTPUT_DIRECTORY portable INSTALL_RPATH "$ORIGIN/wavetank" BUILD_WITH_INSTALL_RPATH ON)
   wt_install_public(wavetank_portable_library wavetank_portable EXCLUDE_FROM_ALL)
-
-  set_property(TARGET wavetank_portable wavetank_portable_library APPEND PROPERTY
-               LINK_DEPENDS ${wavetank_SOURCE_DIR}/packages/making/link_portable.py)
-  set_target_properties(wavetank_portable wavetank_portable_library PROPERTIES
-    RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${wavetank_SOURCE_DIR}/packages/making/link_portable.py")
+  wt_link_portably(wavetank_portable_library)
 endif()
 if(SKBUILD AND TARGET wavetank_portable)
   wt_install_in_wheel(wavetank_portable)
 elseif(SKBUILD)
+  message(STATUS "The package gets the ordinary program, which needs the shared libraries of this machine.")
   wt_install_in_wheel(wavetank)
 endif()
 wt_add_rdkafka()

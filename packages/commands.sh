@@ -5,8 +5,8 @@
 cross_configure() {
   setup_group aarch64
   step "libraries for aarch64 in $sysroot"
-  # shellcheck disable=SC2086  # The list is split on purpose.
-  python3 -B packages/making/sysroot.py "$sysroot" arm64 $packages_libraries librdkafka-dev bash busybox || die "could not get Debian's arm64 libraries"
+  # shellcheck disable=SC2046,SC2086  # The list is split on purpose.
+  python3 -B packages/making/sysroot.py "$sysroot" arm64 $(packages_for "$(needs library)") librdkafka-dev bash busybox || die "could not get Debian's arm64 libraries"
   configure aarch64 "-DCMAKE_SYSROOT=$sysroot"
 }
 
@@ -51,16 +51,23 @@ train_profile() {
   configure profiled "-DCMAKE_CXX_FLAGS=$flags -Wl,--thinlto-cache-dir=$counts/linked"
 }
 
-# packaging_tools CHECK KINDS: prints the Debian packages that making these packages needs, and trying them with CHECK.
-packaging_tools() {
-  if [[ "$2" == *node* ]]; then packages_of node:nodejs npm:npm; fi
-  if [[ "$2" == *java* ]]; then packages_of javac:default-jdk-headless mvn:maven; fi
-  if [[ "$2" == *container* ]]; then packages_of busybox:busybox-static; fi
-  if [ -n "$1" ]; then echo "$packages_test make"; fi
+# can_make KIND FOLDER: installs the tools for that package, or else says why this machine cannot make it.
+can_make() {
+  [ "${WT_SKIP_SETUP:-}" != 1 ] || return 0
+  if [[ "$1" =~ ^(deb|container)$ && ( "$(package_manager)" != apt || -n "$environment" ) ]]; then
+    warn "the package '$1' is made only with the libraries of Debian or Ubuntu, as in the Dockerfile"
+    return 1
+  elif [ "$1" = container ] && ! has_target "$2" wavetank_portable; then
+    warn "the package 'container' needs the archives of all libraries, as in the Dockerfile"
+    return 1
+  fi
+  [[ ! "$1" =~ ^(node|java|container)$ ]] || system_provides "" "$1" ||
+    { warn "the package '$1' needs $(names_of "$(unmet_needs "$1")")"; return 1; }
 }
 
 cmd_package() {
-  local preset=profiled arch check="" kinds=() options=() targets=(wavetank_portable) folder scratch sysroot
+  local preset=profiled arch check="" kinds=() options=() targets folder scratch sysroot kind
+  local program=wavetank_portable component=wavetank_portable
   local reference="${WT_REFERENCE:-}"
   arch=$(uname -m)
   while [ $# -gt 0 ]; do
@@ -74,8 +81,7 @@ cmd_package() {
     esac
     shift
   done
-  packages_packaging+=" $(packaging_tools "$check" "${kinds[*]:-node java container}")"
-  setup_group package
+  if [ -n "$check" ]; then setup_group test; else setup_group package; fi
   scratch=$(realpath -m "$build_root/packages")
   if [[ " ${kinds[*]} " == *" wasm "* ]]; then
     build_module
@@ -100,18 +106,31 @@ cmd_package() {
     fi
   fi
   folder="$build_root/$preset"
-  if [ ${#kinds[@]} = 0 ] || [[ " ${kinds[*]} " =~ \ (deb|library)\  ]]; then targets+=(wavetank_portable_libraries); fi
-  # The folder may have been configured before librdkafka's header was installed.
+  # The folder may have been configured before librdkafka's header or an archive was installed.
   has_target "$folder" wavetank_portable_rdkafka || cmake "$folder" >/dev/null
+  has_target "$folder" wavetank_portable || program=wavetank
+  has_target "$folder" wavetank_portable_library || component=wavetank
+  if [[ "$program" = wavetank || "$component" = wavetank ]]; then
+    [[ "$preset" = dev && -z "$check" ]] || die "portable packages need the archives of all libraries; try './dev package --quick' or the Dockerfile"
+    warn "not all libraries can be linked in here, so the packages need this machine's shared libraries"
+  fi
+  for kind in "${kinds[@]}"; do can_make "$kind" "$folder" || exit 1; done
+  if [ ${#kinds[@]} = 0 ]; then
+    for kind in program library python node java go deb container; do
+      if can_make "$kind" "$folder"; then kinds+=("$kind"); elif [ -n "$check" ]; then exit 1; else step "leaving out the package '$kind'"; fi
+    done
+  fi
+  targets=("$program")
+  if [[ " ${kinds[*]} " =~ \ (deb|library)\  ]]; then targets+=("${component}_libraries"); fi
   compile "$folder" "${targets[@]}"
   if [ ${#targets[@]} = 2 ]; then
     rm -rf "$scratch/library"
-    cmake --install "$folder" --component wavetank_portable --strip --prefix "$scratch/library" >/dev/null ||
+    cmake --install "$folder" --component "$component" --strip --prefix "$scratch/library" >/dev/null ||
       die "could not install the library"
     options+=(--library "$scratch/library")
   fi
   step "packages"
-  python3 -B packages/make.py --program "$folder/bin/wavetank_portable" --scratch "$scratch/trials" \
+  python3 -B packages/make.py --program "$folder/bin/$program" --scratch "$scratch/trials" \
     ${check:+--check} ${reference:+--reference "$reference"} "${options[@]}" "${kinds[@]}"
 }
 

@@ -52,7 +52,10 @@ if(TARGET rapidcheck)
   wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf
            $<TARGET_NAME_IF_EXISTS:protobuf_types>)
 else()
-  message(WARNING "The property tests are left out, because RapidCheck is not installed.")
+  list(APPEND left_out "frozen/skip/(idle|jumps|peers)_test")
+  include(WavetankHints)
+  wt_install_hint(hint rapidcheck)
+  message(WARNING "The property tests are left out, because RapidCheck is not installed:\n  ${hint}\n")
 endif()
 wt_tests(unit TIMEOUT 900 FOLDERS ${WT_UNIT} EXCEPT ${left_out} DEPS tools echo
          LINK $<TARGET_NAME_IF_EXISTS:rapidcheck> $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka> $<TARGET_NAME_IF_EXISTS:protobuf_types>)

@@ -80,8 +80,8 @@ port_libcxx() {
 configure_arm() {
   local root="$ports/arm-root"
   step "Debian's arm64 packages in $root"
-  # shellcheck disable=SC2086
-  python3 -B packages/making/sysroot.py "$root" arm64 $packages_libraries $packages_arm_guest || die "could not get them"
+  # shellcheck disable=SC2046,SC2086
+  python3 -B packages/making/sysroot.py "$root" arm64 $(packages_for "$(needs library)") $packages_arm_guest || die "could not get them"
   conda_install "$ports/arm-headers" --no-deps libpulsar=4.1
   if [ ! -e "$root/usr/local/include/pulsar" ]; then
     python3 -m pip install -q --target "$root/usr/local/lib/python3.11/dist-packages" --python-version 3.11 --only-binary :all: \

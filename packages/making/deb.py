@@ -4,7 +4,8 @@ import pathlib
 import re
 import shutil
 
-from .library import assemble
+from .elf import NEWEST_VERSIONS, needed, needed_versions
+from .library import SYSTEM, assemble
 from .place import missing, run
 
 PROGRAM = """Package: wavetank
@@ -13,7 +14,7 @@ Architecture: {architecture}
 Maintainer: The Wavetank authors <wavetank@localhost>
 Section: devel
 Priority: optional
-Depends: libc6 (>= 2.34)
+Depends: {depends}
 Installed-Size: {size}
 Description: Kafka and Pulsar cluster for tests, with a clock and faults that the test owns
  One program that serves Kafka and Pulsar clients as a cluster does, and a control API over
@@ -26,7 +27,7 @@ Architecture: {architecture}
 Maintainer: The Wavetank authors <wavetank@localhost>
 Section: libdevel
 Priority: optional
-Depends: libc6 (>= 2.34), libgcc-s1, libstdc++6 (>= 11)
+Depends: {depends}
 Recommends: wavetank (= {version})
 Installed-Size: {size}
 Description: Kafka and Pulsar cluster for tests in C and C++ programs
@@ -42,10 +43,25 @@ def missing_to_check():
     return missing("chroot", "apt", "g++", "cmake", "make", "pkg-config", "curl", "kcat")
 
 
+def dependencies_of(root: pathlib.Path) -> str:
+    """A newer system than Debian 12 makes files that need newer libraries."""
+    files = [*root.glob("usr/bin/*"), *root.rglob("*.so*")]
+    versions = needed_versions(*files)
+    libraries = set().union(*map(needed, files)) - {file.name for file in files}
+    packages = [f"libc6 (>= 2.{versions['GLIBC'][1]})"]
+    if "libstdc++.so.6" in libraries:
+        is_old = all(versions[family] == NEWEST_VERSIONS[family] for family in ("GLIBCXX", "CXXABI"))
+        gcc = "11" if is_old else run("dpkg-query", "-Wf", "${Version}", "libstdc++6").partition(".")[0]
+        packages += ["libgcc-s1", f"libstdc++6 (>= {gcc})"]
+    owners = {run("dpkg-query", "-S", f"*-linux-gnu/{name}").partition(":")[0] for name in libraries - SYSTEM}
+    return ", ".join([*packages, *sorted(owners)])
+
+
 def pack(place, root, control):
     """A package of what is in `root`, owned by root whoever makes it."""
     size = sum(path.stat().st_size for path in root.rglob("*") if path.is_file()) // 1024
-    text = control.format(version=place.version, architecture=place.architecture.debian, size=size)
+    text = control.format(version=place.version, architecture=place.architecture.debian, size=size,
+                          depends=dependencies_of(root))
     (root / "DEBIAN").mkdir()
     (root / "DEBIAN/control").write_text(text)
     name = re.match("Package: (.*)", text).group(1)

@@ -16,10 +16,19 @@ def needed(file: pathlib.Path) -> set[str]:
     return set(re.findall(r"\(NEEDED\).*\[(.+)\]", run("readelf", "--dynamic", file)))
 
 
+def needed_versions(*files: pathlib.Path) -> dict[str, tuple[int, ...]]:
+    """Returns the newest symbol version of each family that the files ask for, and at least that of RHEL 9."""
+    versions: dict[str, tuple[int, ...]] = dict(NEWEST_VERSIONS)
+    for family, version in re.findall(r"Name: ([A-Z]+)_([0-9.]+) ", run("readelf", "--version-info", *files)):
+        if family in versions:
+            versions[family] = max(versions[family], tuple(map(int, version.split("."))))
+    return versions
+
+
 def check_portable(file: pathlib.Path, allowed: frozenset[str]) -> None:
     """Raises CheckFailed if the file needs another library than these, or a version that is too new."""
     if others := needed(file) - allowed:
         raise CheckFailed(f"{file.name} needs {', '.join(sorted(others))}")
-    for family, version in re.findall(r"Name: ([A-Z]+)_([0-9.]+) ", run("readelf", "--version-info", file)):
-        if family in NEWEST_VERSIONS and tuple(map(int, version.split("."))) > NEWEST_VERSIONS[family]:
-            raise CheckFailed(f"{file.name} needs {family}_{version}, which RHEL 9 does not have")
+    for family, version in needed_versions(file).items():
+        if version > NEWEST_VERSIONS[family]:
+            raise CheckFailed(f"{file.name} needs {family}_{'.'.join(map(str, version))}, which RHEL 9 does not have")

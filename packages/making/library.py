@@ -29,6 +29,8 @@ def assemble(place: Place, prefix: pathlib.Path) -> None:
     if lacking := [name for name in DOCUMENTED_PARTS if not any(prefix.rglob(name))]:
         raise CheckFailed(f"the build has left out {', '.join(lacking)}; wavetank::rdkafka needs librdkafka-dev")
     library = next(prefix.rglob("libwavetank.so"))
+    if "$ORIGIN/wavetank" not in run("readelf", "--dynamic", library):
+        return  # The ordinary library uses those of the machine.
     private = library.parent / "wavetank"
     private.mkdir()
     for name in needed(library) - SYSTEM:

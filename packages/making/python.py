@@ -5,6 +5,7 @@ import subprocess
 import sys
 
 from . import wasm
+from .elf import C_LIBRARY, needed, needed_versions
 from .pages import script_of
 from .place import CheckFailed, examples, missing, run
 
@@ -21,9 +22,11 @@ def make(place):
     # The pages name the wheel by a wildcard, which one of this version with other tags would match too.
     for stale in place.dist.glob(f"wavetank-{place.version}-*.whl"):
         stale.unlink()
+    program = place.unpacked / "wavetank"
+    linux = f"manylinux_2_{needed_versions(program)['GLIBC'][1]}" if needed(program) <= C_LIBRARY else "linux"
     wheel = subprocess.run([sys.executable, "-B", "-c", "import backend, sys; print(backend.build_wheel(sys.argv[1]))",
                             place.dist], cwd=place.sources / "python", check=True, text=True, stdout=subprocess.PIPE,
-                           env={**os.environ, "WAVETANK_PROGRAM": str(place.unpacked / "wavetank"),
+                           env={**os.environ, "WAVETANK_PROGRAM": str(program), "WT_LINUX_TAG": linux,
                                 "WAVETANK_WASM": str(wasm.folder_of(place) or ""),
                                 "WAVETANK_ARCHITECTURE": place.architecture.name}).stdout.strip()
     return [place.dist / wheel]

@@ -14,8 +14,9 @@ import zipfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ARCHITECTURE = os.environ.get("WAVETANK_ARCHITECTURE") or platform.machine()
-# With the module the wheel serves every system. packages/making/elf.py holds the program to this version of glibc.
-PLATFORMS = ["any"] if os.environ.get("WAVETANK_WASM") else [f"manylinux_2_34_{ARCHITECTURE}"]
+LINUX = os.environ.get("WT_LINUX_TAG", "manylinux_2_34")  # packages/making reads it from the program.
+# With the module the wheel serves every system.
+PLATFORMS = ["any"] if os.environ.get("WAVETANK_WASM") else [f"{LINUX}_{ARCHITECTURE}"]
 # Without it, tests on macOS and Windows can still attach to a cluster. A cross-compiled wheel is published beside
 # one with the module, to which pip must not prefer it.
 if PLATFORMS != ["any"] and platform.machine() == ARCHITECTURE:

@@ -42,7 +42,7 @@ def setup(update, install):
                 file.write(said)
         environment = {**os.environ, "PATH": play + ":" + os.environ["PATH"], "PLAY": play, "WT_SKIP_SETUP": "",
                        "WT_BUILD_ROOT": play}
-        done = subprocess.run([os.path.join(ROOT, "dev"), "setup", "build"], env=environment, text=True,
+        done = subprocess.run([os.path.join(ROOT, "dev"), "setup", "docs"], env=environment, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         calls = os.path.join(play, "install.calls")
         count = len(open(calls, encoding="utf-8").readlines()) if os.path.exists(calls) else 0
