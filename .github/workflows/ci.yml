@@ -79,6 +79,25 @@ jobs:
       - run: ./dev test
       - run: ./dev test -L '^merge$' -R '^(process|machine|deterministic)\.' -E seccomp
 
+  ubuntu:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v7
+      - run: python3 -B tests/install/follow.py readme --here
+
+  fedora:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-24.04
+    container:
+      image: fedora:latest
+      options: --privileged --init
+    steps:
+      - run: dnf install -y git python3 gawk
+      - uses: actions/checkout@v7
+      - run: git config --global --add safe.directory "$PWD"
+      - run: python3 -B tests/install/follow.py readme --here
+
   macos:
     if: github.event_name != 'pull_request'
     runs-on: macos-latest

@@ -36,7 +36,7 @@ def follow_readme(place, is_whole):
 
     test = folder / "orders_test.cc"
     test.write_text(test.read_text().replace('"enable.idempotence", "true"', '"enable.idempotence", "false"'))
-    build = re.search(r"^c\+\+ .* orders_test$", text, re.MULTILINE)[0]
+    build = re.search(r"^catch2=.*\nc\+\+ .* orders_test$", text, re.MULTILINE)[0]
     output = run("bash", "-c", f"{build} && ! ./orders_test", folder=folder, **variables)
     if "2 == 1" not in output or "To replay it" not in output:
         raise CheckFailed(f"{output}\nwithout idempotence, the first sample shows no duplicate with its recording")
