@@ -41,6 +41,7 @@ constexpr const char* kLauncher = "/bin/java";
 
 // Gradle checks that a task's `executable` is that of its toolchain. So the real Java starts, and the
 // preloaded shim passes it to the launcher. One worker at a time gets its `stop` without waiting for another.
+// A task that starts a program may be a test, or may generate files that --isolated would drop.
 constexpr const char* kGradleLauncherScript = R"(def folder = System.getProperty('wavetank.launcher')
 def named = startParameter.taskNames.collect { it.replaceAll('.*:', '') }
 def launch = { task ->
@@ -50,7 +51,12 @@ def launch = { task ->
 }
 beforeProject { project ->
   project.tasks.withType(Test).configureEach { it.doFirst(launch) }
-  project.tasks.withType(JavaExec).configureEach { if (it.name in named) it.doFirst(launch) }
+  [JavaExec, Exec].each { type ->
+    project.tasks.withType(type).configureEach { task ->
+      if (task.name in named || !Boolean.getBoolean('wavetank.isolated')) task.doFirst(launch)
+      else task.doFirst { println "wavetank: warning: The task $it.path runs in real time. If it is a test, name it in the command." }
+    }
+  }
 }
 )";
 
@@ -95,15 +101,6 @@ bool runs_doctests_itself(const Words& cargo) {
          minor < 89;
 }
 
-Tool tool_of(const Words& command) {
-  const std::string name = command.empty() ? "" : std::filesystem::path(command[0]).filename().string();
-  if (name == "mvn" || name == "mvnw") return Tool::maven;
-  if (name == "gradle" || name == "gradlew") return Tool::gradle;
-  if (name == "cargo" && verb_of_cargo_test(command) != command.end() && !has_cargo_runner(command))
-    return Tool::cargo;
-  return process::place_of_go_test_flags(command) != 0 ? Tool::go : Tool::none;
-}
-
 // Removes the option, and returns its value.
 std::string take_go_launcher(Words& command) {
   for (auto word = command.begin(); word != command.end() && *word != "-args"; ++word) {
@@ -116,6 +113,19 @@ std::string take_go_launcher(Words& command) {
     return value;
   }
   return "";
+}
+
+Tool tool_of(const Words& command) {
+  const std::string name = command.empty() ? "" : std::filesystem::path(command[0]).filename().string();
+  if (name == "mvn" || name == "mvnw") return Tool::maven;
+  if (name == "gradle" || name == "gradlew") return Tool::gradle;
+  if (name == "cargo" && verb_of_cargo_test(command) != command.end() && !has_cargo_runner(command))
+    return Tool::cargo;
+  if (process::place_of_go_test_flags(command) == 0) return Tool::none;
+  // Release 0.7.0 runs `go -C FOLDER test` inside, where these flags work.
+  Words rest = command;
+  const bool avoids_launcher = !take_go_launcher(rest).empty() || std::ranges::count(command, "-c") > 0;
+  return command[1] != "test" && avoids_launcher ? Tool::none : Tool::go;
 }
 
 // shell_quoted() may use a form that only Bash knows.
@@ -214,6 +224,8 @@ std::optional<int> run_with_build_tool(const TestRun& run) {
   std::ofstream(folder + kLauncher) << launcher_script(run, serve, tool, mark);
   fs::permissions(folder + kLauncher, fs::perms::owner_all);
   use_launcher(tool, command, folder);
+  if (tool == Tool::gradle && run.is_isolated)
+    command.insert(command.begin() + 1, "-Dwavetank.isolated=true");
 
   int code = run_outside(command);
   if (ending_signal() != 0 || code == kExitNotFound) return code;

@@ -3,6 +3,7 @@
 #include <absl/strings/match.h>
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <array>
 
 namespace wt::harness::launch {
@@ -48,11 +49,12 @@ void RunnerSummary::read_line(std::string line) {
   if (line.size() > kMaxSummary_bytes) return;
   RE2::GlobalReplace(&line, kColour, "");
   const auto add = [this](std::int64_t more_passed, std::int64_t more_skipped) {
-    passed = passed.value_or(0) + more_passed;
+    passed = std::max<std::int64_t>(0, passed.value_or(0) + more_passed);
     skipped += more_skipped;
   };
   if (line.starts_with("--- PASS: ")) add(1, 0);
-  if (line.starts_with("--- SKIP: ")) add(0, 1);
+  if (absl::StrContains(line, "--- SKIP: ")) add(0, 1);
+  if (line.starts_with('\t') && line.ends_with(" (Skipped)")) add(-1, 1);  // CTest has counted it as passed.
   if (line.starts_with("ok  \t"))
     go_packages = go_packages.value_or(0) + (absl::StrContains(line, "[no tests to run]") ? 0 : 1);
   if (line == "testing: warning: no tests to run") add(0, 0);

@@ -38,7 +38,9 @@ std::string without_url_escapes(std::string text) {
 }
 
 process::Postgres postgres_of(const TestRun& run) {
-  process::Variables variables = parse_postgres_url(run.postgres.value_or("")).value_or(process::Variables());
+  const std::string url = run.postgres.value_or("");
+  process::Variables variables = parse_postgres_url(url.empty() ? environment_variable("DATABASE_URL") : url)
+                                     .value_or(process::Variables());
   for (const char* name : {"PATH", "PGUSER", "PGPASSWORD", "PGPORT", "PGDATABASE"})
     variables.try_emplace(name, environment_variable(name));
   try {
@@ -119,13 +121,14 @@ std::string await_peer(const PeerProcess& peer) {
 
 std::optional<process::Variables> parse_postgres_url(const std::string& url) {
   static const std::string kWord = R"(((?:[^%:@/?\s]|%[2-9a-fA-F][[:xdigit:]])*))";
-  static const RE2 kUrl("(?:jdbc:)?postgres(?:ql)?://(?:" + kWord + "(?::" + kWord +
+  static const RE2 kUrl("(?:jdbc:)?postgres(?:ql)?(?:[+][[:word:]]+)?://(?:" + kWord + "(?::" + kWord +
                         R"()?@)?(?:127\.0\.0\.1|[[:alpha:]][\w-]*)?(?::(\d+))?(?:/)" + kWord +
-                        R"()?(?:\?sslmode=disable)?|)");
+                        R"()?(?:\?\S*)?|)");
   process::Variables parts;
   if (!RE2::FullMatch(url, kUrl, &parts["PGUSER"], &parts["PGPASSWORD"], &parts["PGPORT"],
                       &parts["PGDATABASE"]))
     return std::nullopt;
+  RE2::PartialMatch(url, R"([?&]user=((?:[^%&]|%[2-9a-fA-F][[:xdigit:]])+))", &parts["PGUSER"]);
   std::erase_if(parts, [](const auto& part) { return part.second.empty(); });
   if (parts.contains("PGPORT") && port_in(parts["PGPORT"]) == 0) return std::nullopt;
   for (auto& part : parts) part.second = without_url_escapes(part.second);

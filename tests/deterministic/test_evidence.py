@@ -36,6 +36,10 @@ class Shop(unittest.TestCase):
                          "(?s)warning: 3 of 3 seeds started no cluster.*no count of its tests in 3 of 3")
         self.assertIn("skipped all tests", self.inside(["echo", "=== 4 skipped in 0.01s ==="], "--seeds=1").stderr)
 
+    def test_skip_of_ctest_is_no_pass(self):
+        self.write({"CTestTestfile.cmake": "add_test(a false)\nset_tests_properties(a PROPERTIES SKIP_RETURN_CODE 1)"})
+        self.assertIn("0 tests passed, 1 skipped", self.inside(["ctest"], "--seeds=1").stderr)
+
     def test_hidden_servers_are_named_once_among_many_warnings(self):
         with socket.create_server(("127.0.0.1", 0)) as real, socket.socket(socket.AF_UNIX) as local:
             local.bind(str(self.folder / "db.sock"))
@@ -84,6 +88,20 @@ class Files(Inside):
         self.inside(script, "--isolated", "--seeds=4", "--jobs=2")
         self.assertEqual(sorted(self.folder.glob("[!k]*/**/*")), before)
         self.assertEqual((self.folder / "stock").read_text(), "tea\n")
+
+    def test_ninja_sees_an_edit_after_a_run(self):
+        self.write({"in": "1", "build.ninja": "rule copy\n command = cp in out\n restat = 1\nbuild out: copy in\n"})
+        self.inside(["ninja"])
+        time.sleep(0.05)
+        self.write({"in": "2"})
+        self.outside("ninja")
+        self.assertEqual((self.folder / "out").read_text(), "2")
+
+    def test_stale_library_does_not_pass(self):
+        self.write({"f.c": "int f(void) { return CODE; }", "m.c": "int f(void); int main(void) { return f(); }"})
+        self.outside(*shell("for n in 0 1; do cc -shared -DCODE=$n f.c -o $n.so; done; cc m.c $PWD/0.so"))
+        self.inside(["./a.out"], "--isolated")
+        self.assertIn("changed the library", self.inside(shell("cp 1.so 0.so; ./a.out"), "--isolated", code=125).stderr)
 
     def test_sockets_and_programs_work_among_private_files(self):
         self.inside(python("""
@@ -176,6 +194,10 @@ class Databases(Inside):
         self.assertRegex((self.folder / "rows").read_text(), r"^(till\|my Shop\|5433\|2040-05-01\|.*\n){2}$")
         [row] = {self.inside(["psql", "-XAtqc", query], "--postgres", "--isolated").stdout for _ in range(2)}
         self.assertIn("postgres|postgres|5432|", row)
+
+    def test_database_url_of_the_suite_gives_the_names(self):
+        self.environment["DATABASE_URL"] = "postgresql+asyncpg://localhost:5544/shop?schema=public&user=till"
+        self.inside(["psql", "-Xc", "", "postgresql://till@localhost:5544/shop"], "--postgres")
 
     def test_default_postgresql_starts_below_a_raised_descriptor_limit(self):
         script = shell("""ulimit -n "$(ulimit -Hn)"; for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done

@@ -125,6 +125,12 @@ class Gradle(Runners):
     def test_row(self):
         self.check_row("gradle", "--offline", "test")
 
+    def test_task_with_a_program_runs_inside_or_is_named(self):
+        self.write({"build.gradle": """tasks.register('year', Exec) { commandLine 'date', '+year %Y' }
+                                       tasks.register('check') { dependsOn 'year' }"""})
+        self.assertIn("year 2040", self.inside(["gradle", "--offline", "check"]).stdout)
+        self.assertIn(":year runs in real time", self.inside(["gradle", "--offline", "check"], "--isolated").stdout)
+
     def test_wrapper_filters_and_reports_with_both_junits(self):
         self.write({"gradlew": f'#!/bin/sh\nexec {shutil.which("gradle")} --offline "$@"\n',
                     "src/test/java/ShopTest.java": """public class ShopTest {

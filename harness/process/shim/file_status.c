@@ -34,14 +34,17 @@ static void remember_times(int folder, const char* path, int flags, const struct
   if (tree->test.stamp_count == 0) memset(tree->test.stamps, 0, kStampSlots * sizeof(Stamp));
   Stamp* stamp = find_stamp(&status);
   tree->test.stamp_count += stamp->file == 0;
-  *stamp = (Stamp){hash_of_file(&status), to_ns(&status.st_mtim), times[0], times[1]};
+  *stamp = (Stamp){hash_of_file(&status), to_ns(&status.st_mtim), times[0], times[1], wall_time()};
 }
 
 void recall_times(struct stat* status) {
+  // Ninja writes the times that it sees into its log, and compares later edits with those.
+  if (after_prefix(me->name, "ninja") != NULL) return;
   const Stamp* stamp = tree->test.stamps == NULL ? NULL : find_stamp(status);
   if (stamp == NULL || stamp->file == 0 || stamp->real_ns != to_ns(&status->st_mtim)) return;
   status->st_atim = stamp->accessed;
-  status->st_ctim = status->st_mtim = stamp->modified;
+  status->st_mtim = stamp->modified;
+  status->st_ctim = stamp->changed;
 }
 
 // --- times ---

@@ -1,4 +1,5 @@
 // How a program comes under control: at its start, after an exec, or loaded by the shim.
+#include <link.h>
 #include <linux/limits.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -160,9 +161,20 @@ static void take_control(void) {
   control_process();
 }
 
+// The dynamic linker works before the shim has control, so the test would pass with stale code.
+static void refuse_stale_libraries(void) {
+  for (const struct link_map* library = _r_debug.r_map; library != NULL; library = library->l_next) {
+    if (!contains_text(library->l_name, "/")) continue;
+    const Location loaded = locate(AT_FDCWD, library->l_name);
+    if (loaded.place == place_outside && overlay(loaded, AT_FDCWD, 0).place == place_folder)
+      give_up(problem_private_library, 0, library->l_name);
+  }
+}
+
 // The output is no terminal, but its lines must appear as they come. A sanitizer cannot take calls of libc
 // yet.
 static void begin_program_of_test(void) {
+  if (has_overlay()) refuse_stale_libraries();
   const Object* output = object_of(STDOUT_FILENO);
   if (output != NULL && output->kind == kind_output && !me->traits.is_sanitized)
     setvbuf(stdout, NULL, _IOLBF, 0);

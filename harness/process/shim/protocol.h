@@ -236,6 +236,7 @@ enum ShimProblemKind {
   problem_full_disk,
   problem_spin,
   problem_limit,
+  problem_private_library,
   problem_machine,
   // The process goes on after these.
   problem_outside_file,

@@ -232,7 +232,7 @@ typedef struct {
 typedef struct {
   uint64_t file;  // The hash of its device and its inode. A free slot has 0.
   int64_t real_ns;
-  struct timespec accessed, modified;  // These are virtual.
+  struct timespec accessed, modified, changed;  // These are virtual.
 } Stamp;
 
 enum { kMaxClusters = 256, kEntropies = 67 };

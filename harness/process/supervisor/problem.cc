@@ -97,6 +97,11 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
       return {"process.system_call",
               StrCat("would change the device '", text, "', which cannot be private to a run."),
               Remedy::outside_path};
+    case problem_private_library:
+      return {"process.start",
+              StrCat("has changed the library '", text,
+                     "', but the dynamic linker cannot see a private copy. Build it before the run."),
+              Remedy::outside_path};
     case problem_full_disk:
       return {"process.start", StrCat("cannot write, because", kFullDisk)};
     case problem_patch:
