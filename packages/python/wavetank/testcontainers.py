@@ -44,7 +44,7 @@ def _line_of(name: str, value: object) -> str:
     # An image resolves escapes in its variables, but a path is of this machine, which may run Windows.
     if _PATH_VARIABLE.search(name):
         text = text.replace("\\", "\\\\")
-    return r"\n".join(f'{name}="{text}"'.splitlines())
+    return r"\n".join(f"{name}='{text}'".splitlines())
 
 
 def _allow_failover(variables: dict[str, object], brokers: int) -> None:

@@ -75,7 +75,7 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
     String text = value.replaceAll("\\\\\\R", "");
     // An image resolves escapes in its variables, but a path is of this machine, which may run Windows.
     if (PATH_VARIABLE.matcher(name).find()) text = text.replace("\\", "\\\\");
-    return name + "=\"" + text.replaceAll("\\R", "\\\\n") + "\"\n";
+    return name + "='" + text.replaceAll("\\R", "\\\\n") + "'\n";
   }
 
   @Override
