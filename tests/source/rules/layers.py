@@ -32,7 +32,8 @@ GROUPS = {
 HARNESS = [f"{group}/{folder}".rstrip("/") for group, folders in GROUPS.items() for folder in folders]
 HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
-ONLY = {"check/history": set(), "check/traffic": {"core/journal", "core/simulation"},
+ONLY = {"embed/http": set(HARNESS[:HARNESS.index("check") + 1]),
+        "check/history": set(), "check/traffic": {"core/journal", "core/simulation"},
         "check/oracle": {"check/history", "check/traffic", "core/timeline"}}
 # It is a library of its own, which sees only this header of the other one.
 RDKAFKA = "frozen/rdkafka"
