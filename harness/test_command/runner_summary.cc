@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace wt::harness::launch {
 namespace {
@@ -19,12 +20,10 @@ struct SummaryLine {
 
 const auto& summary_lines() {
   constexpr const char* kNone = "^()$";
-  static const std::array<SummaryLine, 8> kLines = {{
+  static const std::array<SummaryLine, 7> kLines = {{
       // pytest, Jest, Vitest and Cargo
       {R"(^(=+ )?(no tests ran|(\d+ [a-z ]+, )*\d+ (passed|skipped|deselected|xfailed)(, \d+ [a-z ]+)*) in [\d.]+s|^ *Tests:? +\d+ (passed|skipped)|^test result: )",
        R"((\d+) passed)", R"((\d+) (?:skipped|ignored))"},
-      // unittest
-      {R"(^Ran \d+ tests? in [\d.]+s$|^OK \(skipped=)", R"(Ran (\d+))", R"(skipped=(\d+))", true},
       // Surefire, and Gradle with our script
       {R"(Tests run: \d+, Failures: 0, Errors: 0, Skipped: \d+(, Flakes: \d+)?$)", R"(run: (\d+))",
        R"(Skipped: (\d+))", true},
@@ -43,21 +42,48 @@ const auto& summary_lines() {
 
 }  // namespace
 
+void RunnerSummary::add(std::int64_t more_passed, std::int64_t more_skipped) {
+  passed = std::max<std::int64_t>(0, passed.value_or(0) + more_passed);
+  skipped += more_skipped;
+}
+
+// A test passes even if all its subtests skip, so those count in its place.
+void RunnerSummary::read_go_line(const std::string& line) {
+  static const RE2 kResult(R"(^ *--- (PASS|SKIP): (\S+))");
+  if (std::string result, name; RE2::PartialMatch(line, kResult, &result, &name)) {
+    if (name.starts_with(passed_go_test_ + "/")) add(-1, 0);
+    result == "PASS" ? add(1, 0) : add(0, 1);
+    passed_go_test_ = result == "PASS" ? name : "";
+  }
+  if (line.starts_with("ok  \t"))
+    go_packages = go_packages.value_or(0) + (absl::StrContains(line, "[no tests to run]") ? 0 : 1);
+  if (line == "testing: warning: no tests to run") add(0, 0);
+}
+
+// The tests that "ran" include the skipped ones, but no class or module whose set-up has skipped.
+void RunnerSummary::read_unittest_line(const std::string& line) {
+  static const RE2 kMarks("[.sx]*s[.sx]*");
+  static const RE2 kSkippedClass(R"(^(setUp(Class|Module) .* )?skipped ['"])");
+  static const RE2 kRan(R"(Ran (\d+) tests? in [\d.]+s)");
+  static const RE2 kSkips(R"(^OK \(skipped=(\d+))");
+  if (RE2::FullMatch(line, kMarks)) unittest_marks_ = std::ssize(line);
+  if (RE2::PartialMatch(line, kSkippedClass)) ++skipped_classes_;
+  if (int count = 0; RE2::FullMatch(line, kRan, &count)) {
+    add(count, 0);
+    skipped_classes_ += std::max<std::int64_t>(0, std::exchange(unittest_marks_, 0) - count);
+  } else if (RE2::PartialMatch(line, kSkips, &count)) {
+    add(std::min<std::int64_t>(0, std::exchange(skipped_classes_, 0) - count), count);
+  }
+}
+
 void RunnerSummary::read_line(std::string line) {
   constexpr std::size_t kMaxSummary_bytes = 400;
   static const RE2 kColour(R"(\x1b\[[\d;]*m|\r)");
   if (line.size() > kMaxSummary_bytes) return;
   RE2::GlobalReplace(&line, kColour, "");
-  const auto add = [this](std::int64_t more_passed, std::int64_t more_skipped) {
-    passed = std::max<std::int64_t>(0, passed.value_or(0) + more_passed);
-    skipped += more_skipped;
-  };
-  if (line.starts_with("--- PASS: ")) add(1, 0);
-  if (absl::StrContains(line, "--- SKIP: ")) add(0, 1);
+  read_go_line(line);
+  read_unittest_line(line);
   if (line.starts_with('\t') && line.ends_with(" (Skipped)")) add(-1, 1);  // CTest has counted it as passed.
-  if (line.starts_with("ok  \t"))
-    go_packages = go_packages.value_or(0) + (absl::StrContains(line, "[no tests to run]") ? 0 : 1);
-  if (line == "testing: warning: no tests to run") add(0, 0);
   for (const SummaryLine& known : summary_lines()) {
     if (!RE2::PartialMatch(line, known.line)) continue;
     int tests = 0;

@@ -15,6 +15,15 @@ struct RunnerSummary {
   std::optional<std::int64_t> go_packages;
 
   void read_line(std::string line);
+
+ private:
+  void add(std::int64_t more_passed, std::int64_t more_skipped);
+  void read_go_line(const std::string& line);
+  void read_unittest_line(const std::string& line);
+
+  std::string passed_go_test_;
+  std::int64_t unittest_marks_ = 0;
+  std::int64_t skipped_classes_ = 0;
 };
 
 }  // namespace wt::harness::launch

@@ -122,7 +122,7 @@ std::string await_peer(const PeerProcess& peer) {
 std::optional<process::Variables> parse_postgres_url(const std::string& url) {
   static const std::string kWord = R"(((?:[^%:@/?\s]|%[2-9a-fA-F][[:xdigit:]])*))";
   static const RE2 kUrl("(?:jdbc:)?postgres(?:ql)?(?:[+][[:word:]]+)?://(?:" + kWord + "(?::" + kWord +
-                        R"()?@)?(?:127\.0\.0\.1|[[:alpha:]][\w-]*)?(?::(\d+))?(?:/)" + kWord +
+                        R"()?@)?(?:127\.0\.0\.1|\[::1\]|[[:alpha:]][\w-]*)?(?::(\d+))?(?:/)" + kWord +
                         R"()?(?:\?\S*)?|)");
   process::Variables parts;
   if (!RE2::FullMatch(url, kUrl, &parts["PGUSER"], &parts["PGPASSWORD"], &parts["PGPORT"],
@@ -165,7 +165,7 @@ void add_database(const TestRun& run, const std::string& simulation, process::Va
 bool start_peers(const TestRun& run, const std::string& folder) {
   std::vector<PeerProcess> peers;
   if (run.postgres)
-    peers.push_back({"PostgreSQL", postgres_of(run).server(), WT_RUN_FOLDER "/postgres.log",
+    peers.push_back({"PostgreSQL", postgres_of(run).server("127.0.0.1,::1"), WT_RUN_FOLDER "/postgres.log",
                      [] { return process::Postgres::is_ready(WT_RUN_FOLDER); }});
   for (std::size_t i = 0; i < run.peers.size(); ++i) {
     peers.push_back({"The peer '" + printable(run.peers[i]) + "'",

@@ -36,6 +36,26 @@ class Shop(unittest.TestCase):
                          "(?s)warning: 3 of 3 seeds started no cluster.*no count of its tests in 3 of 3")
         self.assertIn("skipped all tests", self.inside(["echo", "=== 4 skipped in 0.01s ==="], "--seeds=1").stderr)
 
+    def test_skipped_class_hides_no_pass(self):
+        self.write({"test_shop.py": """
+import unittest
+class Shop(unittest.TestCase):
+    def test_opens(self): pass
+class Closed(Shop):
+    def setUpClass(): raise unittest.SkipTest("closed")
+"""})
+        for flags in ([], ["-v"]):
+            self.assertIn("1 test passed, 1 skipped",
+                          self.inside([sys.executable, "-BSm", "unittest", *flags], "--seeds=1").stderr)
+
+    def test_go_test_counts_as_its_subtests(self):
+        lines = "--- PASS: TestShop (0.00s)\n    --- SKIP: TestShop/tea (0.00s)\n    --- SKIP: TestShop/jam (0.00s)"
+        self.assertIn("0 tests passed, 2 skipped", self.inside(["echo", lines], "--seeds=1").stderr)
+
+    def test_failure_names_an_option_for_ancillary_data(self):
+        script = python("import socket; socket.socket(type=socket.SOCK_DGRAM).setsockopt(0, 8, 1); assert False")
+        self.assertIn("socket option 8", self.inside(script, code=1).stderr)
+
     def test_skip_of_ctest_is_no_pass(self):
         self.write({"CTestTestfile.cmake": "add_test(a false)\nset_tests_properties(a PROPERTIES SKIP_RETURN_CODE 1)"})
         self.assertIn("0 tests passed, 1 skipped", self.inside(["ctest"], "--seeds=1").stderr)
@@ -76,6 +96,15 @@ class Files(Inside):
             for name in ("a", "b", "c", "link"):
                 self.assertTrue(began < (self.folder / name).lstat().st_mtime <= time.time(), name)
             self.assertEqual(time.gmtime((self.folder / "old").stat().st_mtime).tm_year, 1999)
+
+    def test_chosen_time_outlasts_many_changes(self):
+        self.inside(python("""
+            import os
+            for n in range(26000):
+                open(str(n), "w").close()
+                if n % 2: os.utime(str(n), (3e9, 3e9 + n))
+            assert all(os.stat(str(n)).st_mtime == 3e9 + n for n in range(1, 26000, 2))
+        """))
 
     def test_isolated_runs_start_alike_and_change_nothing(self):
         self.write({"stock": "tea\n", "old/file": ""})
@@ -196,8 +225,8 @@ class Databases(Inside):
         self.assertIn("postgres|postgres|5432|", row)
 
     def test_database_url_of_the_suite_gives_the_names(self):
-        self.environment["DATABASE_URL"] = "postgresql+asyncpg://localhost:5544/shop?schema=public&user=till"
-        self.inside(["psql", "-Xc", "", "postgresql://till@localhost:5544/shop"], "--postgres")
+        self.environment["DATABASE_URL"] = "postgresql+asyncpg://[::1]:5544/shop?schema=public&user=till"
+        self.inside(["psql", "-Xc", "", "postgresql://till@[::1]:5544/shop"], "--postgres")
 
     def test_default_postgresql_starts_below_a_raised_descriptor_limit(self):
         script = shell("""ulimit -n "$(ulimit -Hn)"; for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done

@@ -41,6 +41,9 @@ class Go(Runners):
         for flags, words in (("-count=2", []), ("", ["-count=2"])):
             command = ["env", f"GOFLAGS=-vet=off {flags}", "go", "-C", "shop", "test", "-v", *words, "."]
             self.assertIn("2 tests passed", self.today(command, "--seeds=1").stderr)
+        self.write({"settings": "GOFLAGS=-vet=off -count=2\n"})
+        command = ["env", "-uGOFLAGS", f"GOENV={self.folder}/settings", "go", "-C", "shop", "test", "-v", "."]
+        self.assertIn("2 tests passed", self.today(command, "--seeds=1").stderr)
         self.assertIn("found none", self.today(["go", "-C", "shop", "test", "-run=None", "."], "--seeds=1").stderr)
 
     def test_warning_passes_a_tool_that_hides_the_output(self):

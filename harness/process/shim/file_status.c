@@ -10,29 +10,44 @@
 
 // --- the times of the user's files, which must keep their real ones for the user's build tool ---
 
-enum { kStampSlots = 1 << 14, kMostStamps = kStampSlots / 4 * 3 };
-
 uint64_t hash_of_file(const struct stat* status) {
   return next_random(&(uint64_t){status->st_ino ^ status->st_dev << 40}) | 1;
 }
 
 // Returns a free slot if the file has no stamp.
-static Stamp* find_stamp(const struct stat* status) {
-  const uint64_t file = hash_of_file(status);
+static Stamp* find_stamp(uint64_t file) {
   for (uint64_t slot = file / 2;; ++slot) {
-    Stamp* stamp = &tree->test.stamps[slot % kStampSlots];
+    Stamp* stamp = &tree->test.stamps[slot % tree->test.stamp_slots];
     if (stamp->file == file || stamp->file == 0) return stamp;
   }
 }
 
-// A full table starts anew, because recent files matter most.
+static bool has_chosen_time(const Stamp* stamp) {
+  return to_ns(&stamp->modified) != to_ns(&stamp->changed);
+}
+
+// Temporary files would fill any table, so only the times that a program has chosen stay for ever.
+static void renew_stamps(void) {
+  enum { kLeastSlots = 1 << 14 };
+  Stamp* old = tree->test.stamps;
+  const long old_slots = tree->test.stamp_slots;
+  tree->test.stamp_count = 0;
+  for (long slot = 0; slot < old_slots; ++slot) tree->test.stamp_count += has_chosen_time(&old[slot]);
+  tree->test.stamp_slots =
+      larger(kLeastSlots, 2 * tree->test.stamp_count > old_slots ? 2 * old_slots : old_slots);
+  const long size = tree->test.stamp_slots * (long)sizeof(Stamp);
+  tree->test.stamps = memset(allocate(size), 0, size);
+  for (long slot = 0; slot < old_slots; ++slot) {
+    if (has_chosen_time(&old[slot])) *find_stamp(old[slot].file) = old[slot];
+  }
+  if (old != NULL) deallocate(old, old_slots * (long)sizeof(Stamp));
+}
+
 static void remember_times(int folder, const char* path, int flags, const struct timespec* times) {
   struct stat status;
   if (REAL(newfstatat, folder, path == NULL ? "" : path, &status, AT_EMPTY_PATH | flags) != 0) return;
-  if (tree->test.stamps == NULL) tree->test.stamps = allocate(kStampSlots * sizeof(Stamp));
-  tree->test.stamp_count %= kMostStamps;
-  if (tree->test.stamp_count == 0) memset(tree->test.stamps, 0, kStampSlots * sizeof(Stamp));
-  Stamp* stamp = find_stamp(&status);
+  if (4 * tree->test.stamp_count >= 3 * tree->test.stamp_slots) renew_stamps();
+  Stamp* stamp = find_stamp(hash_of_file(&status));
   tree->test.stamp_count += stamp->file == 0;
   *stamp = (Stamp){hash_of_file(&status), to_ns(&status.st_mtim), times[0], times[1], wall_time()};
 }
@@ -40,7 +55,7 @@ static void remember_times(int folder, const char* path, int flags, const struct
 void recall_times(struct stat* status) {
   // Ninja writes the times that it sees into its log, and compares later edits with those.
   if (after_prefix(me->name, "ninja") != NULL) return;
-  const Stamp* stamp = tree->test.stamps == NULL ? NULL : find_stamp(status);
+  const Stamp* stamp = tree->test.stamps == NULL ? NULL : find_stamp(hash_of_file(status));
   if (stamp == NULL || stamp->file == 0 || stamp->real_ns != to_ns(&status->st_mtim)) return;
   status->st_atim = stamp->accessed;
   status->st_mtim = stamp->modified;

@@ -11,6 +11,13 @@ static bool is_among(int name, const int* names, int count) {
   return count > 0;
 }
 
+static bool asks_for_ancillary_data(int level, int name) {
+  static const int kOfIpv4[] = {IP_PKTINFO, IP_RECVTTL, IP_RECVTOS, IP_RECVORIGDSTADDR};
+  static const int kOfIpv6[] = {IPV6_RECVPKTINFO, IPV6_RECVHOPLIMIT, IPV6_RECVTCLASS, IPV6_RECVORIGDSTADDR};
+  return level == IPPROTO_IP ? is_among(name, kOfIpv4, COUNT_OF(kOfIpv4))
+                             : is_among(name, kOfIpv6, COUNT_OF(kOfIpv6));
+}
+
 // These have their effect, or none that a program could see on loopback.
 static bool is_emulated(int level, int name) {
   static const int kOfSocket[] = {SO_DEBUG,     SO_REUSEADDR, SO_DONTROUTE,       SO_BROADCAST, SO_SNDBUF,
@@ -20,8 +27,9 @@ static bool is_emulated(int level, int name) {
                                TCP_KEEPINTVL,    TCP_KEEPCNT,  TCP_DEFER_ACCEPT, TCP_QUICKACK,
                                TCP_USER_TIMEOUT, TCP_FASTOPEN, TCP_NOTSENT_LOWAT};
   if (level == SOL_SOCKET) return is_among(name, kOfSocket, COUNT_OF(kOfSocket));
-  return level == IPPROTO_TCP ? is_among(name, kOfTcp, COUNT_OF(kOfTcp))
-                              : level == IPPROTO_IP || level == IPPROTO_IPV6;
+  return level == IPPROTO_TCP
+             ? is_among(name, kOfTcp, COUNT_OF(kOfTcp))
+             : (level == IPPROTO_IP || level == IPPROTO_IPV6) && !asks_for_ancillary_data(level, name);
 }
 
 static void note_unknown_option(int level, int name) {

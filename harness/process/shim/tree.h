@@ -251,7 +251,7 @@ typedef struct {
   uint64_t* seen_cases;            // A bit for the hash of each name.
   uint64_t entropies[kEntropies];  // An unused one is 0.
   Stamp* stamps;
-  int stamp_count;
+  long stamp_count, stamp_slots;
   struct {
     int pid;  // A free slot has 0.
     const void* address;

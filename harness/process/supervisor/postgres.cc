@@ -104,9 +104,9 @@ Postgres::Command Postgres::offline_preparation() const {
 }
 
 // ALTER SYSTEM cannot override these, on which the clients' variables rely.
-Postgres::Command Postgres::server() const {
-  return {programs_ + "/postgres",     "-D", kPostgresData, "-c", absl::StrCat("port=", port_), "-c",
-          "listen_addresses=127.0.0.1"};
+Postgres::Command Postgres::server(const std::string& addresses) const {
+  return {programs_ + "/postgres",        "-D", kPostgresData, "-c", absl::StrCat("port=", port_), "-c",
+          "listen_addresses=" + addresses};
 }
 
 // These settings make the start and the idle time cheap. A crash of processes loses no write without fsync.

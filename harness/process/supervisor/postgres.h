@@ -24,7 +24,7 @@ class Postgres {
   Command creation() const;
   // It does the work of both without a server.
   Command offline_preparation() const;
-  Command server() const;
+  Command server(const std::string& addresses = "127.0.0.1") const;
   Variables client_variables() const;
 
   // These take the real folder of a run. The first two follow the initialisation and the preparation.

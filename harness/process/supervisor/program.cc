@@ -226,7 +226,7 @@ void complete_program(Program& program, Variables variables, ShimLoad load) {
   const Executable executable = inspect_executable(program.path);
   program.traits = executable.traits;
   if (executable.is_static) program.static_program = std::exchange(program.path, kCarrier);
-  if (load != load_none) disable_result_cache(program, variables);
+  if (load != load_none) disable_result_cache(program);
   add_runtime_settings(program, variables, load);
   prepend_entry(variables["LD_PRELOAD"], "/proc/self/fd/" + std::to_string(kShimLibrary), ":");
   // Through rseq, the kernel would tell glibc the real processor.

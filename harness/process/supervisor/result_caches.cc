@@ -1,7 +1,5 @@
 #include "harness/process/supervisor/result_caches.h"
 
-#include <absl/strings/match.h>
-
 #include <algorithm>
 #include <filesystem>
 
@@ -45,14 +43,12 @@ std::ptrdiff_t place_of_go_test_flags(const std::vector<std::string>& command) {
   return static_cast<std::ptrdiff_t>(behind_folder(verb + 1));
 }
 
-void disable_result_cache(Program& program, const Variables& variables) {
+void disable_result_cache(Program& program) {
   std::vector<std::string>& words = program.arguments;
   if (const std::ptrdiff_t place = place_of_go_test_flags(words);
       place != 0 && program.traits.runtime == runtime_go) {
-    // Any count turns the cache off. One among the arguments comes later, and so prevails.
-    const bool has_count =
-        variables.contains("GOFLAGS") && absl::StrContains(" " + variables.at("GOFLAGS"), " -count=");
-    if (!has_count) words.insert(words.begin() + place, "-count=1");
+    // This flag has its default value, and turns the cache off. -count would override the user's own.
+    words.insert(words.begin() + place, "-mutexprofilefraction=1");
   }
   if (program.traits.runtime != runtime_java) return;
   // The start scripts and the wrappers set these properties.

@@ -19,6 +19,6 @@ inline constexpr const char* kNoMavenCache = "-Dmaven.build.cache.enabled=false"
 // Returns the first index at which `go test` takes another flag, or 0 for any other command.
 std::ptrdiff_t place_of_go_test_flags(const std::vector<std::string>& command);
 // Adds to the arguments of a tool that starts inside the simulation.
-void disable_result_cache(Program& program, const Variables& variables);
+void disable_result_cache(Program& program);
 
 }  // namespace wt::harness::process
