@@ -69,6 +69,7 @@ endif()
 wt_library(tools FOLDERS replay/scenario replay/fuzzer replay/convert frozen/skip test_command cli
            EXCEPT cli/program ${left_out} DEPS embed LINK CLI11::CLI11 protobuf::libprotobuf)
 include(replay/scenario/schema.cmake)
+include(test_command/frameworks/probes/embed.cmake)
 
 set(program wavetank)
 if(NOT WT_PROGRAM)  # The including project may have a target of that name.

@@ -353,7 +353,7 @@ bool matches_pattern(const Trial& trial, const std::string& pattern) {
     for (const std::string& name : fault.other_names) names += " + " + name;
   }
   // The brackets of a statement's tag are no set of characters.
-  return (names + " ").starts_with(pattern + " ") ||
+  return (names + " ").starts_with(pattern + " ") || names.starts_with(pattern + ": ") ||
          matches_glob("*[+:] " + pattern + "[: ]*", "+ " + names + " ");
 }
 

@@ -97,7 +97,7 @@ class SearchLoop {
       if (std::optional<Job> job = has_room ? sweep_.next() : std::nullopt) {
         start(*std::move(job));
       } else if (pending_.empty()) {
-        break;
+        if (settings_.is_time_over() || !sweep_.add_trials(runner_.draw_trials(sweep_.outcomes()))) break;
       } else if (const std::optional<WorkerPool::Done> done = workers_->wait()) {
         pending_.at(done->id).second = outcome_of_result(done->result);
       }
@@ -178,7 +178,8 @@ class SearchLoop {
 
   void conclude() {
     Summary& summary = state_.summary;
-    if (state_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence) {
+    if (state_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence &&
+        !summary.is_of_tests()) {
       const bool can_ask = settings_.front_end == FrontEnd::command;
       summary.classes = {plan_.describe_classes() + (can_ask ? " --every-occurrence tries them all." : ""),
                          describe_untried_paths(state_.catalogue)};
@@ -209,6 +210,7 @@ class SearchLoop {
     // A campaign's last runs are for the cluster's own points and for random pairs.
     if (first.has(faults::Subject::cluster) || plan_.is_random_list(*sweep_.untried().begin()))
       return summary.limits.push_back(sentence + advice + ".");
+    if (summary.is_of_tests()) return summary.doubts.push_back(sentence + advice + ".");
     const std::string accept = settings_.front_end == FrontEnd::command ? ", or see --allow untried."
                                : settings_.front_end == FrontEnd::function
                                    ? ", or add \"untried\" to options.allow."

@@ -23,6 +23,8 @@ class Runner {
   enum class Isolation : std::uint8_t { none, process_for_each_job, process_for_each_run };
   virtual Isolation isolation() const = 0;
   virtual Outcome perform(const Job& job) = 0;
+  // Returns further trials once all runs have ended. It is asked again until it has none.
+  virtual std::vector<Trial> draw_trials(const std::vector<Outcome>& /*so_far*/) { return {}; }
   // It is called in a process that performs no more runs.
   virtual void release() {}
   // It is called now and then in the search's own process.

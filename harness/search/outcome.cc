@@ -32,36 +32,39 @@ bool have_same_cause(const Outcome& one, const Outcome& other) {
 
 json::object outcome_to_json(const Outcome& outcome) {
   const Verdict& verdict = outcome.verdict;
-  return {{"fault", as_utf8(outcome.fault)},
-          {"seed", outcome.seed},
-          {"course", outcome.course},
-          {"further", !outcome.is_required},
-          {"verdict", oracle::verdict_name(verdict.kind)},
-          {"topic", verdict.topic},
-          {"message", as_utf8(verdict.sentence)},
-          {"known_defect", verdict.known_defect},
-          {"cause", as_utf8(verdict.cause)},
-          {"symptom", oracle::symptom_name(verdict.symptom)},
-          {"parts", as_utf8(verdict.parts)},
-          {"circumstance", std::string(kCircumstances.at(static_cast<std::size_t>(outcome.circumstance)))},
-          {"test", test_words(outcome.test)},
-          {"timeline", to_array(outcome.timeline)},
-          {"output", to_array(outcome.output)},
-          {"differences", to_array(outcome.differences)},
-          {"proposals", to_array(outcome.proposals)},
-          {"rules", outcome.rules},
-          {"steps", outcome.steps},
-          {"recording", outcome.recording},
-          {"log", outcome.log},
-          {"input", outcome.input},
-          {"lacking", to_array(outcome.signature.lacking)},
-          {"repeated", to_array(outcome.signature.repeated)},
-          {"with_other_result", to_array(outcome.signature.with_other_result)},
-          {"harms", to_array({outcome.signature.harms.begin(), outcome.signature.harms.end()})},
-          {"extent", outcome.signature.extent},
-          {"recovers", outcome.signature.recovers},
-          {"handover_copies", outcome.has_handover_copies},
-          {"known", outcome.is_known}};
+  json::object out{
+      {"fault", as_utf8(outcome.fault)},
+      {"seed", outcome.seed},
+      {"course", outcome.course},
+      {"further", !outcome.is_required},
+      {"verdict", oracle::verdict_name(verdict.kind)},
+      {"topic", verdict.topic},
+      {"message", as_utf8(verdict.sentence)},
+      {"known_defect", verdict.known_defect},
+      {"cause", as_utf8(verdict.cause)},
+      {"symptom", oracle::symptom_name(verdict.symptom)},
+      {"parts", as_utf8(verdict.parts)},
+      {"circumstance", std::string(kCircumstances.at(static_cast<std::size_t>(outcome.circumstance)))},
+      {"test", test_words(outcome.test)},
+      {"timeline", to_array(outcome.timeline)},
+      {"output", to_array(outcome.output)},
+      {"differences", to_array(outcome.differences)},
+      {"proposals", to_array(outcome.proposals)},
+      {"rules", outcome.rules},
+      {"steps", outcome.steps},
+      {"recording", outcome.recording},
+      {"log", outcome.log},
+      {"input", outcome.input},
+      {"lacking", to_array(outcome.signature.lacking)},
+      {"repeated", to_array(outcome.signature.repeated)},
+      {"with_other_result", to_array(outcome.signature.with_other_result)},
+      {"harms", to_array({outcome.signature.harms.begin(), outcome.signature.harms.end()})},
+      {"extent", outcome.signature.extent},
+      {"recovers", outcome.signature.recovers},
+      {"handover_copies", outcome.has_handover_copies},
+      {"known", outcome.is_known}};
+  if (!outcome.language.empty()) out["language"] = outcome.language;
+  return out;
 }
 
 Outcome outcome_from_json(const json::value& value) {
@@ -95,7 +98,8 @@ Outcome outcome_from_json(const json::value& value) {
                     number_at(value, "extent"),
                     member(value, "recovers") != false},
       .has_handover_copies = flag_at(value, "handover_copies"),
-      .is_known = flag_at(value, "known")};
+      .is_known = flag_at(value, "known"),
+      .language = text_at(value, "language")};
 }
 
 }  // namespace wt::harness::search

@@ -54,6 +54,7 @@ struct Outcome {
   json::object details{};  // They are the front end's own, and no report has them.
   bool ends_search = false;
   std::set<oracle::Excuse> excuses{};  // A stored result lacks them.
+  std::string language{};              // of the rules, unless it is that of the summary
 };
 
 // Whether two failures are one finding.

@@ -54,10 +54,10 @@ std::string language_of(const std::vector<std::vector<std::string>>& command_lin
   return "http";
 }
 
-std::string rule_text(const json::value& rule, const std::string& language) {
+std::string rule_text(const json::value& rule, const std::string& language, const char* cpp_name) {
   if (language == "http") return "POST /v1/rules " + json::serialize(rule);
   std::string text = language == "python" ? "wavetank" : language == "node" ? "await tank" : "tank";
-  if (language == "cpp") text = "cluster";
+  if (language == "cpp") text = cpp_name;
   const auto call = [&](const std::string& method, const std::string& argument) {
     text += "." + method_name(method, language) + "(" + argument + ")";
   };

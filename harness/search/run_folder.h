@@ -19,6 +19,7 @@
 //   cluster-N/ending.json  what happened after the test, including the output of --check
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ namespace wt::harness::search {
 inline constexpr const char* kRunFolderVariable = "WAVETANK_EXPLORE";
 
 std::string cluster_folder(const std::string& run_folder, std::size_t number);
+// Creates the next such folder. That is atomic, so clusters that start together get different numbers.
+std::optional<std::size_t> claim_cluster_number(const std::string& run_folder);
 std::string user_folder(const std::string& run_folder);
 // Creates both folders, and returns the variables that the user's processes get, as NAME=VALUE.
 std::vector<std::string> prepare_run_folder(const std::string& run_folder, std::size_t run);

@@ -305,7 +305,7 @@ void describe_gaps(const Settings& settings, SearchState& state) {
     if (!step.occurrences.empty()) present.insert(step.fault.kind);
   }
   std::map<std::string, std::vector<std::string>> by_reason;
-  for (std::size_t index = 0; index < static_cast<std::size_t>(Kind::own); ++index) {
+  for (std::size_t index = 0; index < static_cast<std::size_t>(Kind::late_markers); ++index) {
     const auto kind = static_cast<Kind>(index);
     if (present.contains(kind) || (faults::kOutageStage.has(kind) && kind != Kind::peer_outage) ||
         (faults::row_of(kind).subject == Subject::input && !settings.has_input_faults))

@@ -87,6 +87,8 @@ json::object summary_to_json(const Summary& summary) {
   out["planned"] = summary.planned;
   for (const auto& [name, lines] : kLineLists) out[name] = to_array(summary.*lines);
   out["virtual_time"] = summary.virtual_time;
+  if (summary.is_of_tests())
+    out["repeat"] = {{"head", as_utf8(summary.repeat_head)}, {"tail", as_utf8(summary.repeat_tail)}};
   json::array runs;
   for (const Outcome& outcome : summary.outcomes) {
     json::object run = outcome_to_json(outcome);
@@ -122,6 +124,8 @@ StatusOr<Summary> summary_from_json(const json::value& value) {
   summary.planned = number_at(value, "planned");
   for (const auto& [name, lines] : kLineLists) summary.*lines = texts_at(value, name);
   summary.virtual_time = flag_at(value, "virtual_time");
+  summary.repeat_head = text_at(member(value, "repeat"), "head");
+  summary.repeat_tail = text_at(member(value, "repeat"), "tail");
   for (const json::value& run : items(member(value, "runs")))
     summary.outcomes.push_back(outcome_from_json(run));
   for (const json::value& one : items(member(value, "findings"))) {
@@ -138,6 +142,8 @@ StatusOr<Summary> merge_summaries(const std::vector<Summary>& parts) {
   all.command = parts[0].command;
   all.language = parts[0].language;
   all.roles = parts[0].roles;
+  all.repeat_head = parts[0].repeat_head;
+  all.repeat_tail = parts[0].repeat_tail;
   all.virtual_time = parts[0].virtual_time;
   std::set<std::int64_t> seen;
   for (const Summary& part : parts) {

@@ -33,6 +33,11 @@ struct Summary {
   std::vector<Finding> findings;
   std::vector<std::string> doubts;     // Each of these sentences makes the result inconclusive.
   std::vector<std::string> unwritten;  // The files of findings that could not be written.
+  // Under `wavetank test`, the option --only goes between these parts of a command line.
+  std::string repeat_head;
+  std::string repeat_tail;
+
+  bool is_of_tests() const { return !repeat_head.empty(); }
 };
 
 // Whether the finding makes the search fail: it is confirmed, and no library is known to cause it. Only the

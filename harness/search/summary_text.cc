@@ -33,6 +33,8 @@ std::string labelled_lines(const std::string& label, const std::string& text) {
 }
 
 std::string only_option(const Outcome& outcome, const Summary& summary) {
+  if (summary.is_of_tests())
+    return summary.repeat_head + " --only " + shell_quoted(outcome.fault) + summary.repeat_tail;
   if (summary.language == "cpp" && !summary.virtual_time)
     return "options.only = {" + string_literal(outcome.fault) + "}";
   const bool has_seed = summary.virtual_time && outcome.seed != 0;
@@ -124,12 +126,14 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
                      ", if the test demands more than the service promises");
   text += repeat;
   for (const json::value& rule : example.rules)
-    text += indented("Rule:     " + rule_text(rule, summary.language));
+    text += indented("Rule:     " + (summary.is_of_tests() ? rule_text(rule, example.language, "tank")
+                                                           : rule_text(rule, summary.language)));
   if (!example.steps.empty()) text += indented("Then:     " + example.steps);
   if (example.recording.empty()) return text;
   text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +
                    example.recording);
   if (!example.log.empty()) text += indented("Log:      " + example.log);
+  if (summary.is_of_tests()) return text;
   // The brokers of a run without sockets have advertised these ports, so only they repeat its responses.
   const char* const ports = summary.virtual_time ? " --port 9092 --pulsar-port 6650 --admin-port 8080" : "";
   return text + indented("Resume:   " + resume_command(example.recording) + ports);
@@ -213,6 +217,7 @@ std::string conclusion_line(const Summary& summary) {
   }
   if (!found.empty()) return labelled("result", "The search fails: " + absl::StrJoin(found, ", ") + ".");
   if (is_open(conclusion_of(summary))) return labelled("result", "The search is inconclusive.");
+  if (summary.is_of_tests()) return labelled("result", "The search passes.");
   const auto survived = std::ranges::count_if(
       summary.outcomes, [](const Outcome& one) { return oracle::is_survival(one.verdict.kind); });
   return labelled("result",
@@ -248,6 +253,27 @@ std::string folded_remarks(const Summary& summary) {
          labelled("untested", "--list names " + counted(std::ssize(summary.absent), "group") +
                                   " of faults and " + counted(std::ssize(summary.unseen), "situation") +
                                   " that no run covers. --json has every run.");
+}
+
+// A suite has many tests, so each kind of note has one entry. Only a doubt names every test.
+std::string notes_of_tests(const Summary& summary) {
+  std::map<std::pair<VerdictKind, std::string>, std::vector<const Outcome*>> notes;
+  for (const Outcome& one : summary.outcomes) {
+    const Verdict& verdict = one.verdict;
+    if (verdict.kind != VerdictKind::passed && verdict.kind != VerdictKind::missed &&
+        !oracle::is_failure(verdict.kind))
+      notes[{verdict.kind, verdict.cause + (oracle::is_doubt(verdict.kind) ? verdict.topic : "")}].push_back(
+          &one);
+  }
+  std::string text;
+  for (const auto& [key, all] : notes) {
+    const Verdict& first = all.front()->verdict;
+    const char* const label = first.known_defect.empty() ? "note" : "client";
+    text += headline(oracle::is_doubt(first.kind) ? "unjudged" : label,
+                     {.sentence = "In " + counted(std::ssize(all), "run") + ", " + first.cause + "."}) +
+            wrapped_text(first.sentence, 2) + indented("Repeat:   " + only_option(*all.front(), summary));
+  }
+  return text;
 }
 
 }  // namespace
@@ -347,7 +373,8 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
   if (!finding.confirmed && summary.virtual_time && finding.repeats == 0)
     text += indented("The search ended before a run could confirm it. Let a search run to its end.");
   if (!finding.confirmed && !summary.command.empty())
-    text += indented("It is not confirmed, so it is no finding, but neither has the service passed.");
+    text += indented("It is not confirmed, so it is no finding, but neither has the " +
+                     std::string(summary.is_of_tests() ? "test" : "service") + " passed.");
   for (const std::string& line : example.timeline) text += indented(line);
   const std::size_t used =
       line_count(headline(oracle::verdict_name(example.verdict.kind), example.verdict) + text);
@@ -380,10 +407,11 @@ std::string results_text(const Summary& summary) {
   }
   // A finding is the news. The gaps matter once it is repaired.
   const bool has_finding = std::ranges::any_of(summary.findings, counts);
-  const bool is_folded =
-      !summary.classes.empty() && summary.virtual_time && conclusion_of(summary) == Conclusion::passed;
+  const bool is_folded = !summary.classes.empty() && summary.virtual_time && !summary.is_of_tests() &&
+                         conclusion_of(summary) == Conclusion::passed;
   std::string remarks = is_folded ? folded_remarks(summary) : remarks_text(summary);
   if (has_finding) remarks = notes_text(summary, true) + notes_text(summary, false);
+  if (summary.is_of_tests()) remarks = notes_of_tests(summary);
   text = has_finding ? remarks + text : text + (text.empty() ? "" : "\n") + remarks;
   for (const auto& [label, lines] :
        {std::pair("known", &summary.known), {"gone", &summary.gone}, {"log", &summary.logs}}) {

@@ -99,7 +99,15 @@ std::optional<Job> Sweep::next() {
     }
     required_ -= untried_.erase(next_);
   }
-  return std::nullopt;
+  if (stopped_ || added_.empty()) return std::nullopt;
+  Job job{.trial = std::move(added_.front()), .number = next_++};
+  added_.pop_front();
+  return job;
+}
+
+bool Sweep::add_trials(const std::vector<Trial>& trials) {
+  added_.insert(added_.end(), trials.begin(), trials.end());
+  return !trials.empty();
 }
 
 bool Sweep::finish(const Job& job, Outcome outcome) {

@@ -54,6 +54,8 @@ class Sweep {
   // Returns whether the outcome is the first with its cause among those that make a search fail. It removes
   // the outcome's files unless a finding needs them.
   bool finish(const Job& job, Outcome outcome);
+  // These follow the plan. Returns whether there are any.
+  bool add_trials(const std::vector<Trial>& trials);
   // Only the runs for findings are started from now on.
   void stop_trying() noexcept { stopped_ = true; }
   // No run will finish any more. A failure counts unless its repeats so far speak against it.
@@ -93,6 +95,7 @@ class Sweep {
   Deadline deadline_ = Deadline::unknown;
   std::vector<Job> timed_out_;  // These run again if the test has a deadline.
   std::deque<Job> queued_;
+  std::deque<Trial> added_;
   std::vector<Outcome> outcomes_;
   std::vector<Finding> findings_;
   std::vector<Confirmation> confirmations_;  // by finding

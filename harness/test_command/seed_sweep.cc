@@ -2,26 +2,21 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <chrono>
-#include <csignal>
 #include <fstream>
 #include <map>
 #include <optional>
 
 #include "harness/core/journal/json_access.h"
 #include "harness/core/timeline/text.h"
-#include "harness/host/system/environment.h"
-#include "harness/host/system/files.h"
 #include "harness/host/system/linux/descriptor.h"
-#include "harness/host/system/linux/process_tree.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
-#include "harness/process/supervisor/spawn.h"
+#include "harness/test_command/run_apart.h"
 #include "harness/test_command/run_files.h"
 #include "harness/test_command/sweep_tally.h"
 #include "harness/test_command/test_terminal.h"
@@ -29,42 +24,16 @@
 namespace wt::harness::launch {
 namespace {
 
-std::string output_of(const TestRun& run) {
-  return run.folder / "output";
-}
-
 TestRun with_seed(TestRun run, std::uint64_t seed) {
   run.seed = seed;
   run.folder.replace_filename(std::to_string(seed));
   return run;
 }
 
-// Returns the exit code. Each seed has a `wavetank test` of its own, so it runs exactly as its Repeat line
-// will.
-int run_seed(const TestRun& run) {
-  std::error_code ignored;
-  std::filesystem::create_directory(run.folder, ignored);
-  const skip::Descriptor output(open_file(output_of(run), O_WRONLY | O_CREAT | O_APPEND));
-  if (!output.is_open()) process::throw_system_problem("creating a temporary file", errno);
-  Spawn spawn{own_program(), run.options(), environment_with({}), {{1, output.get()}, {2, output.get()}},
-              ".",           false};
-  spawn.arguments.insert(spawn.arguments.begin(), "wavetank");
-  spawn.arguments.insert(spawn.arguments.end(), {kLaunchedOption, run.folder, "--"});
-  spawn.arguments.insert(spawn.arguments.end(), run.command.begin(), run.command.end());
-  const pid_t child = process::spawn_child(spawn);
-  for (int status = 0; ending_signal() == 0; ::usleep(2000)) {
-    if (::waitpid(child, &status, WNOHANG) == child)
-      return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-  }
-  ::kill(child, SIGTERM);
-  await_child(child);
-  return 128 + ending_signal();
-}
-
 // A worker's result is the exit code, or what has kept the seed from running.
 WorkerPool::Value result_of_seed(const TestRun& run) {
   try {
-    return run_seed(run);
+    return run_apart(run);
   } catch (const process::Problem& problem) {
     return {{"check", problem.check}, {"what", problem.what}};
   }
@@ -104,7 +73,7 @@ int try_seeds(TestRun& run, std::uint64_t count, std::size_t jobs, SweepTally& t
     if (open[done->id] != 0) continue;
     open.erase(done->id);
     const TestRun pass = with_seed(run, done->id);
-    tally.add_pass(RunFacts::sum_in(pass.folder), output_of(pass));
+    tally.add_pass(RunFacts::sum_in(pass.folder), pass.output_file());
     std::error_code ignored;
     std::filesystem::remove_all(pass.folder, ignored);
     if (++passed == count || Clock::now() - told < std::chrono::seconds(2)) continue;
@@ -120,7 +89,7 @@ int try_seeds(TestRun& run, std::uint64_t count, std::size_t jobs, SweepTally& t
 // Build tools print real durations, so a line that differs in more than its digits tells more.
 std::string first_difference(const TestRun& first, const TestRun& second) {
   constexpr std::size_t kMaxLine_bytes = 200;
-  std::array files = {std::ifstream(output_of(first)), std::ifstream(output_of(second))};
+  std::array files = {std::ifstream(first.output_file()), std::ifstream(second.output_file())};
   std::string found;
   for (int number = 1; files[0] || files[1]; ++number) {
     std::array<std::string, 2> lines;
@@ -142,7 +111,7 @@ void repeat_failure(const TestRun& run, int code) {
   TestRun again = run;
   again.folder.replace_filename("again");
   tell_user("Running that seed once more.");
-  const int second_code = run_seed(again);
+  const int second_code = run_apart(again);
   if (ending_signal() != 0) return;
   if (second_code == code) return tell_user("It has failed again.");
   tell_user(
@@ -161,7 +130,7 @@ int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
     tally.print_summary();
     return 0;
   }
-  write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(output_of(run))));
+  write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(run.output_file())));
   const RunFacts facts = RunFacts::sum_in(run.folder);
   for (const std::string& warning : facts.warnings) tally.warn_once(warning);
   tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails", ", after ",

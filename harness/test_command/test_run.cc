@@ -19,6 +19,7 @@
 #include "harness/test_command/surefire.h"
 #include "harness/test_command/test_peers.h"
 #include "harness/test_command/test_terminal.h"
+#include "harness/test_command/watched_run.h"
 
 namespace wt::harness::launch {
 namespace {
@@ -92,6 +93,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   const bool is_gradle_worker_ = is_gradle_worker(run_.command);
   GradleLink gradle_;
   RunFacts facts_;
+  std::optional<Watch> search_;
   std::string recordings_;  // Their real folder, if the run is isolated.
   std::optional<process::Problem> failure_;
   std::optional<process::OneProcessor> processor_{std::in_place};
@@ -131,6 +133,7 @@ process::ServiceSpec TestHost::spec() {
   spec.uses_snapshot = spec.restarts = false;
   spec.role = process::Role::tool;
   spec.terminal = this;
+  if (search_) spec.launch.adapter = &search_->probes();
   spec.launch.has_real_files = !run_.is_isolated;
   process::Variables& variables = spec.launch.variables;
   if (run_.is_isolated) {
@@ -170,6 +173,11 @@ void TestHost::leave_facts(process::Service& command) {
   facts_.warnings.merge(supervisor_->remarks().warnings);
   facts_.warnings.merge(process::SharedLines(supervisor_->folder() + kPeerWarnings).all());
   facts_.save(run_.folder);
+  if (search_) {
+    const process::Problem problem = failure_.value_or(process::Problem());
+    const bool hangs = problem.check == process::kDeadlockCheck || problem.check == "process.stuck";
+    return search_->save({command.exit_code, hangs, problem.what, now_ns_ - run_.date_ns, facts_.requests});
+  }
   if (run_.is_isolated) collect_private_files(run_, supervisor_->folder(), recordings_);
 }
 
@@ -217,6 +225,8 @@ int TestHost::run() {
   settings.sandbox = sandbox();
   supervisor_ =
       std::make_unique<process::Supervisor>(*this, snapshots_, process::Addresses(), run_.seed, settings);
+  if (std::optional<RunPlan> plan = RunPlan::find_in(run_.folder))
+    search_.emplace(run_, *std::move(plan), supervisor_->folder());
   process::Service& command = supervisor_->add(spec());
   // Gradle writes the worker's settings at once, and then closes the pipe.
   if (is_gradle_worker_) {
@@ -229,6 +239,10 @@ int TestHost::run() {
     if (ending_signal() != 0 && !std::exchange(has_signalled, true))
       supervisor_->send_signal(command, ending_signal());
     supervisor_->run();
+    if (search_ && now_ns_ - run_.date_ns > search_->plan().limit_ns && !supervisor_->has_ended(command))
+      note_failure(process::kDeadlockCheck,
+                   absl::StrCat("It has not ended after ", search_->plan().limit_ns / kSecond_ns,
+                                " s of virtual time."));
   }
   leave_facts(command);
   return conclude(command);

@@ -33,6 +33,7 @@ struct TestRun {
   std::filesystem::path folder;
 
   bool has_peers() const { return postgres || !peers.empty(); }
+  std::filesystem::path output_file() const { return folder / "output"; }
   std::filesystem::path private_files() const { return folder / "files"; }
   // A link to the folder in which the user has started the command. Build tools start tests in others.
   std::filesystem::path start_folder() const { return folder.parent_path() / "start"; }
@@ -40,6 +41,13 @@ struct TestRun {
 
   // Returns the arguments of `wavetank` that come before "--".
   std::vector<std::string> options() const;
+};
+
+// How a `wavetank test` was started.
+struct Start {
+  std::vector<std::string> command;
+  std::vector<std::string> environment;
+  std::string folder = ".";
 };
 
 // Returns the command's exit code, or one of the above after saying why. Throws a process::Problem if

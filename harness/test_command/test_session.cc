@@ -7,13 +7,12 @@
 #include "harness/process/supervisor/workspace.h"
 #include "harness/test_command/build_tools.h"
 #include "harness/test_command/run_files.h"
-#include "harness/test_command/seed_sweep.h"
 #include "harness/test_command/test_peers.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
 
-int run_test_session(TestRun& run, std::uint64_t seeds, std::size_t jobs) {
+int in_test_session(TestRun& run, const std::function<int()>& work) {
   const Scratch folder("test");
   if (!folder.exists()) process::throw_system_problem("creating a temporary folder", errno);
   const process::Janitor janitor(folder.path());
@@ -21,8 +20,10 @@ int run_test_session(TestRun& run, std::uint64_t seeds, std::size_t jobs) {
   std::filesystem::create_directory(run.folder);
   if (run.has_peers()) std::filesystem::create_symlink(std::filesystem::current_path(), run.start_folder());
   if (const int code = run.postgres ? prepare_database(run) : 0) return code;
-  if (seeds != 0) return sweep_seeds(run, seeds, jobs);
+  return work();
+}
 
+int run_once(const TestRun& run) {
   const int code = run_for_session(run);
   const RunFacts facts = RunFacts::sum_in(run.folder);
   for (const std::string& warning : facts.warnings) tell_user("warning: " + warning);

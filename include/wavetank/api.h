@@ -3577,6 +3577,16 @@ class Client {
   void remove_rules() const {
     return detail::call<void>(*cluster_, "do", "remove_rules", Nothing());
   }
+  // Under `wavetank test --faults`, the test's assertions must hold under every fault from here on. Without
+  // that flag it does nothing.
+  void any_faults() const {
+    return detail::call<void>(*cluster_, "do", "any_faults", Nothing());
+  }
+  // Under `wavetank test --faults`, it ends the faults, and waits for crashed brokers and late transaction
+  // markers. Without that flag it does nothing.
+  void end_faults() const {
+    return detail::call<void>(*cluster_, "do", "end_faults", Nothing());
+  }
   // Drops all messages from one node to another.
   void block(const BlockRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "block", fields);

@@ -212,6 +212,10 @@ class WAVETANK_API Cluster {
   void clear(const std::string& topic);
   // Removes all rules, restores links, ports and dead processes, and clears all topics.
   void reset();
+  // Under `wavetank test --faults`, the assertions must hold under every fault from here on.
+  void any_faults();
+  // Ends those faults, and waits until the cluster has recovered. Both do nothing without the flag.
+  void end_faults();
   std::vector<std::string> topics() const;
   Partition partition(const std::string& topic, int number = 0) const;
 

@@ -36,6 +36,18 @@ func (tank *Tank) Reset() {
 	tank.Call("POST", "/v1/reset", nil, nil)
 }
 
+// AnyFaults tells `wavetank test --faults` that the assertions must hold under every fault from here on.
+func (tank *Tank) AnyFaults() {
+	tank.t.Helper()
+	tank.Call("POST", "/v1/commands/any_faults", fields{}, nil)
+}
+
+// EndFaults ends those faults, and waits until the cluster has recovered. Both do nothing without the flag.
+func (tank *Tank) EndFaults() {
+	tank.t.Helper()
+	tank.Call("POST", "/v1/commands/end_faults", fields{}, nil)
+}
+
 // A Partition as its leader has it.
 type Partition struct {
 	Leader      int   `json:"leader"`

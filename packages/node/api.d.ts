@@ -2480,6 +2480,16 @@ export class Api {
   removeRule(request: RemoveRuleRequest): Promise<void>;
   /** Removes all rules. */
   removeRules(): Promise<void>;
+  /**
+   * Under `wavetank test --faults`, the test's assertions must hold under every fault from here on. Without
+   * that flag it does nothing.
+   */
+  anyFaults(): Promise<void>;
+  /**
+   * Under `wavetank test --faults`, it ends the faults, and waits for crashed brokers and late transaction
+   * markers. Without that flag it does nothing.
+   */
+  endFaults(): Promise<void>;
   /** Drops all messages from one node to another. */
   block(request: BlockRequest): Promise<void>;
   /** Ends the block of a link. */

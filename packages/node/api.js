@@ -71,6 +71,8 @@ class Api {
   async releaseRule(request = {}) { await this.#call('release_rule', request); }
   async removeRule(request = {}) { await this.#call('remove_rule', request); }
   async removeRules() { await this.#call('remove_rules', {}); }
+  async anyFaults() { await this.#call('any_faults', {}); }
+  async endFaults() { await this.#call('end_faults', {}); }
   async block(request = {}) { await this.#call('block', request); }
   async unblock(request = {}) { await this.#call('unblock', request); }
   async clog(request = {}) { await this.#call('clog', request); }

@@ -255,6 +255,10 @@ export class Wavetank {
   clear(topic: string): Promise<void>;
   /** Removes all rules, restores links, ports and dead brokers, and clears all topics. */
   reset(): Promise<void>;
+  /** Under `wavetank test --faults`, the assertions must hold under every fault from here on. */
+  anyFaults(): Promise<void>;
+  /** Ends those faults, and waits until the cluster has recovered. Both do nothing without the flag. */
+  endFaults(): Promise<void>;
   /**
    * Loads a dump or the output of `kcat -J`, and returns the number of its records. With `replace`, existing topics of
    * the file are deleted first. A file that is refused changes nothing.

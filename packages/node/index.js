@@ -302,6 +302,8 @@ class Wavetank {
   async deleteTopic(name) { await this.call('DELETE', `/v1/topics/${quoted(name)}`); }
   async clear(topic) { await this.call('POST', '/v1/commands/clear_topic', {topic}); }
   async reset() { await this.call('POST', '/v1/reset'); }
+  async anyFaults() { await this.call('POST', '/v1/commands/any_faults', {}); }
+  async endFaults() { await this.call('POST', '/v1/commands/end_faults', {}); }
   load(file, options = {}) { return loadFile(this, file, options); }
   dump(file, topics = []) { return dumpToFile(this, file, [topics].flat()); }
   async topics() { return (await this.call('GET', '/v1/topics')).topics.map(topic => topic.name); }

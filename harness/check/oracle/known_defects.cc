@@ -12,6 +12,12 @@
 namespace wt::harness::oracle {
 namespace {
 
+constexpr const char* kNeverFetches =
+    "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
+constexpr const char* kLosesFirstBatch =
+    "Kafka accepts a producer's second batch although it has rejected the first (KAFKA-15591), and "
+    "librdkafka then reports both as written";
+
 // One process may have several consumers with one client id. Each has its own connections, and within a group
 // its own partitions.
 class Stall {
@@ -127,8 +133,7 @@ bool is_only_subscription(const ClientRequest& hit, const History& history, Dura
 std::string defect_after(const ClientRequest& hit, const History& history, const FaultFacts& faults) {
   if (!is_of_librdkafka(hit, history)) return "";
   const Stall stall(history, hit);
-  if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches())
-    return "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
+  if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches()) return kNeverFetches;
   if (hit.api == "OffsetCommit" &&
       (faults.gives_retriable_error || faults.loses_response || faults.fails_broker) &&
       !stall.commits_later() && is_inside_call(hit, history))
@@ -139,7 +144,44 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
   return "";
 }
 
+// A test may start one consumer after another with the same names, so the next join ends the evidence.
+bool stalls_until_next_join(const ClientRequest& hit, std::span<const ClientRequest> later) {
+  const auto next = std::ranges::find_if(later, [&hit](const ClientRequest& one) {
+    return one.client_id == hit.client_id && one.group == hit.group &&
+           (one.api == "OffsetFetch" || one.api == "JoinGroup" || one.api == "LeaveGroup");
+  });
+  return next == later.end() || next->api != "OffsetFetch";
+}
+
+// Both watermarks are asked for at once, so the second request has waited behind the first.
+bool hides_error_of_low_watermark(const ClientRequest& hit, std::span<const ClientRequest> later,
+                                  DurationNs delay_ns) {
+  const auto next = std::ranges::find(later, hit.connection, &ClientRequest::connection);
+  return hit.wants_earliest && next != later.end() && next->api == hit.api && !next->wants_earliest &&
+         next->partitions == hit.partitions && next->time_ns <= hit.time_ns + delay_ns;
+}
+
 }  // namespace
+
+std::string known_defect_in_test(const History& history, const FaultFacts& faults, bool hangs) {
+  for (auto hit = history.requests.begin(); hit != history.requests.end(); ++hit) {
+    if (!hit->hit || !is_of_librdkafka(*hit, history)) continue;
+    const std::span later(hit + 1, history.requests.end());
+    if (hit->api == "OffsetFetch" && faults.gives_retriable_error && stalls_until_next_join(*hit, later))
+      return kNeverFetches;
+    if (hit->api == "ListOffsets" && faults.gives_retriable_error &&
+        hides_error_of_low_watermark(*hit, later, faults.error_delay_ns))
+      return "librdkafka reports the high watermark as the low one if the first of its two ListOffsets "
+             "requests fails";
+    if (std::string defect = hangs ? defect_after(*hit, history, faults) : ""; !defect.empty()) return defect;
+  }
+  const auto is_lost = [&](const WrittenRecord& hit) {
+    return was_overtaken(hit, history, faults.error_delay_ns);
+  };
+  if (faults.gives_retriable_error && std::ranges::any_of(history.hit_records, is_lost))
+    return kLosesFirstBatch;
+  return known_failed_start(history, faults, true).defect;
+}
 
 void excuse_known_loss(Account& account) {
   if (!account.faults.gives_retriable_error) return;
@@ -158,8 +200,7 @@ void excuse_known_loss(Account& account) {
       account.differences.erase(missing);
       account.excuses.insert(Excuse::known_loss);
       account.note({VerdictKind::not_judged, hit.at.topic, hit.at.topic + " lacks " + quote(hit) + ".",
-                    "Kafka accepts a producer's second batch although it has rejected the first "
-                    "(KAFKA-15591), and librdkafka then reports both as written"});
+                    kLosesFirstBatch});
     }
   }
 }

@@ -22,6 +22,10 @@ KnownStall known_stall(const traffic::History& history, const FaultFacts& faults
 // subscription has acknowledged nothing since, so the defect explains undone work.
 KnownStall known_failed_start(const traffic::History& history, const FaultFacts& faults, bool must_last);
 
+// Returns the defect that can explain the failure of a user's test, or nothing. A call that never returns
+// explains only a test that hangs.
+std::string known_defect_in_test(const traffic::History& history, const FaultFacts& faults, bool hangs);
+
 // Whether all undone work belongs to the service of the stalled process.
 bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const traffic::History& history,
                           const Progress& progress);

@@ -222,7 +222,7 @@ class Judge {
     if (was_told_to_test(missing.topic)) {
       expect(lost.sentence);
       lost.add_clause("and the test did not wait for it, as after an error");
-      return add({Kind::surfaced, lost.topic, lost.sentence});
+      return add({Kind::surfaced, lost.topic, lost.sentence + (faults_.refuses ? trust_in_log() : "")});
     }
     const bool commits = std::ranges::any_of(
         baseline_.inputs, [](const auto& one) { return one.second.is_committed && !one.second.is_internal; });
@@ -370,8 +370,9 @@ class Judge {
                                  : ending_ == Ending::settled ||
                                        (was_left_to_finish_ && progress_.awaited != AwaitedEffect::takeover);
     if (test_.failed && (faults_.refuses || faults_.evicts) && !faults_.is_restartable && has_given_up())
-      return Verdict{Kind::surfaced, "",
-                     "The service gave up at the injected error, and it cannot be started again here."};
+      return Verdict{
+          Kind::surfaced, "",
+          "The service gave up at the injected error, and it cannot be started again here." + trust_in_log()};
     if (const std::string input = input_with_loss(); !input.empty() && (is_unfinished || test_.failed))
       return Verdict{has_received_rest_of(input) || !has_stopped ? Kind::not_judged : Kind::unexplained, "",
                      "The fault has also cost records of the input " + input + "."};
@@ -411,6 +412,12 @@ class Judge {
     if (is_allowed(Kind::stuck, "")) return Verdict{Kind::allowed, "", stuck.sentence};
     add(std::move(stuck));
     return std::nullopt;
+  }
+
+  std::string trust_in_log() const {
+    return test_.names_refusal ? " This trusts the log, which names that error. 'wavetank test --faults' "
+                                 "judges by the test's assertions."
+                               : "";
   }
 
   // The service has passed the error on, or has stopped reading while the test went on.

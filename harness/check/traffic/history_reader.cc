@@ -18,7 +18,8 @@ constexpr std::array kChangeNames = {"killed",  "paused", "resumed",    "exited"
 
 }  // namespace
 
-StatusOr<History> read_history(const JournalReader& journal, std::size_t planned_rules) {
+StatusOr<History> read_history(const JournalReader& journal, std::size_t planned_rules,
+                               const CommandWatcher& on_command) {
   const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
   if (!options.ok()) return options.status();
   SimulatedCluster simulated(*options);
@@ -31,6 +32,10 @@ StatusOr<History> read_history(const JournalReader& journal, std::size_t planned
   }
   ReplayOptions watching;
   watching.outputs = &taps.pulsar();
+  watching.on_input = [&](const Entry& input) {
+    if (on_command && input.kind == EntryKind::execute)
+      on_command(text_at(parse_or_null(std::string(input.payload.text())), "do"), taps);
+  };
   const ReplayResult result = replay_on(simulated, journal, watching);
   History& history = taps.stop();
   history.frozen_clock = journal.head().clock == ClockMode::frozen;

@@ -50,7 +50,7 @@ void Taps::on_record(const TraceRecord& record) {
       record.b != "pulsar.command.received"_point.hash)
     return;
   ClientRequest& request = answered ? history_.requests[kafka_.last_handled()] : history_.requests.back();
-  if (!request.hit && record.a <= planned_rules_) {
+  if (!request.hit && (record.a <= planned_rules_ || later_rules_.contains(record.a))) {
     request.hit = true;
     if (request.writes()) request.pulsar ? pulsar_.on_hit() : kafka_.on_hit(request.connection);
   }

@@ -15,6 +15,8 @@ class Taps final : private TraceObserver {
   Taps& operator=(const Taps&) = delete;
   ~Taps() override { stop(); }
 
+  // Adds a fault of the search that was armed later.
+  void plan_rule(std::uint64_t rule) { later_rules_.insert(rule); }
   // It must be told the bytes of the outside connections.
   PulsarTap& pulsar() { return pulsar_; }
   const History& so_far() const { return history_; }
@@ -28,6 +30,7 @@ class Taps final : private TraceObserver {
 
   SimulatedCluster& simulated_;
   const std::size_t planned_rules_;
+  std::set<std::uint64_t> later_rules_;
   History history_;
   KafkaTap kafka_{simulated_.cluster(), history_};
   PulsarTap pulsar_{simulated_, history_};

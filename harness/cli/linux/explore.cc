@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -17,7 +16,7 @@
 #include "harness/cli/launch/command_name.h"
 #include "harness/cli/launch/service_player.h"
 #include "harness/cli/linux/explore_arguments.h"
-#include "harness/core/journal/text_file.h"
+#include "harness/cli/linux/search_options.h"
 #include "harness/core/timeline/text.h"
 #include "harness/host/system/test_run.h"
 #include "harness/search/console.h"
@@ -42,38 +41,13 @@ int stop_exploring(int exit_code, std::string_view message) {
 }
 
 int stop_exploring(const SearchError& error) {
-  // These are in the order of SearchError::Reason.
-  constexpr std::array kCodes = {kExitUsage,     kExitUsage,      kExitFailsWithoutFaults, kExitNeverConnects,
-                                 kExitNeverEnds, kExitNoService,  kExitNoCommand,          kExitInconclusive,
-                                 kExitDied,      kExitInterrupted};
-  return stop_exploring(kCodes.at(static_cast<std::size_t>(error.reason)), error.message);
+  return stop_exploring(exit_code_for(error), error.message);
 }
 
 // With --json, standard output holds nothing but the JSON.
 void print_text(const ExploreArguments& arguments, const std::string& text) {
   std::fputs(printable_lines(text).c_str(), arguments.json ? stderr : stdout);
   std::fflush(stdout);
-}
-
-int exit_code_for(const Summary& summary) {
-  using enum search::Conclusion;
-  switch (search::conclusion_of(summary)) {
-    case passed:
-      return 0;
-    case inconclusive:
-      return kExitInconclusive;
-    case out_of_time:
-      return kExitNeverEnds;
-    case unsafe:
-      return kExitUnsafe;
-    case stuck:
-      return kExitStuck;
-    case test_fails:
-      return kExitMissed;
-    case internal_error:
-      break;
-  }
-  return kExitDied;
 }
 
 // A report is published, and the text of a service may hold a secret.
@@ -103,12 +77,6 @@ bool prepare_to_write(const fs::path& file) {
   if (!search::write_file(file.string(), "")) return false;
   fs::remove(fs::canonical(file, ignored), ignored);  // A link to the file stays.
   return true;
-}
-
-StatusOr<Summary> read_summary(const std::string& file) {
-  if (!fs::exists(file)) return make_status(StatusCode::kNotFound, "there is no such file");
-  const StatusOr<std::string> text = read_text_file(file);
-  return text.ok() ? search::summary_from_json(search::parse_or_null(*text)) : text.status();
 }
 
 int merge_shards(const ExploreArguments& arguments) {
@@ -400,13 +368,8 @@ int run_explore(const std::vector<std::string>& command_line) {
     return *arguments.exit_code;
   }
   if (!can_write) return stop_exploring(kExitUsage, "--junit: cannot write '" + arguments.junit + "'.");
-  if (!arguments.known.empty()) {
-    StatusOr<Summary> earlier = read_summary(arguments.known);
-    if (!earlier.ok())
-      return stop_exploring(kExitUsage, "--known: cannot read '" + arguments.known +
-                                            "': " + std::string(message_of(earlier.status())) + ".");
-    arguments.settings.known = std::make_shared<search::KnownFindings>(*std::move(earlier));
-  }
+  if (const Status read = take_known(arguments.known, arguments.settings); !read.ok())
+    return stop_exploring(kExitUsage, message_of(read));
   if (!arguments.merged.empty()) return merge_shards(arguments);
   if (!arguments.recording.empty()) return print_recording_check(arguments);
   if (is_in_test_run()) return stop_exploring(kExitUsage, kSearchInTestRun);

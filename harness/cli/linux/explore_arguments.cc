@@ -11,6 +11,7 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/help_formatter.h"
+#include "harness/cli/linux/search_options.h"
 #include "harness/cli/unknown_option.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/timeline/text.h"
@@ -62,14 +63,6 @@ constexpr const char* kExploreExamples =
     "Without --virtual-time, the older search in real time repeats the command after '--' for each fault.\n"
     "That command may start its own cluster with a fixture. Its runs do not repeat exactly:\n"
     "  wavetank explore --jobs 8 -- pytest test_orders.py::test_billing";
-
-void take_shard(const std::string& text, ExploreArguments& out) {
-  const std::size_t slash = text.find('/');
-  if (slash == std::string::npos || !absl::SimpleAtoi(text.substr(0, slash), &out.settings.shard) ||
-      !absl::SimpleAtoi(text.substr(slash + 1), &out.settings.shards) || out.settings.shard < 0 ||
-      out.settings.shard >= out.settings.shards)
-    throw CLI::ValidationError("--shard", "'" + text + "' is not a shard such as 0/8 or 7/8");
-}
 
 // Returns nothing when a quote is not closed.
 std::optional<std::vector<std::string>> split_words(const std::string& text) {
@@ -250,7 +243,7 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
       ->option_text("N")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 62));
   app.add_option_function<std::string>(
-         "--shard", [&out](const std::string& text) { take_shard(text, out); },
+         "--shard", [&out](const std::string& text) { take_shard(text, out.settings); },
          "Try only shard I of N of the faults, such as 0/8 to 7/8")
       ->option_text("I/N");
   auto* merge =

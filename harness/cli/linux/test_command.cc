@@ -11,16 +11,21 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/help_formatter.h"
+#include "harness/cli/linux/search_options.h"
 #include "harness/cli/unknown_option.h"
 #include "harness/core/timeline/text.h"
 #include "harness/host/config/named_options.h"
 #include "harness/host/system/linux/process_tree.h"
 #include "harness/host/system/posix/spawn.h"
+#include "harness/host/system/resources.h"
 #include "harness/host/system/shared_clock.h"
 #include "harness/host/system/test_run.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/program.h"
-#include "harness/test_command/build_tools.h"
+#include "harness/search/console.h"
+#include "harness/test_command/repeat_line.h"
+#include "harness/test_command/search/fault_search.h"
+#include "harness/test_command/seed_sweep.h"
 #include "harness/test_command/test_peers.h"
 #include "harness/test_command/test_session.h"
 #include "harness/test_command/test_terminal.h"
@@ -36,17 +41,27 @@ constexpr const char* kTestExamples = R"(Examples:
   wavetank test -- ./gradlew test
   wavetank test -- cargo test
   wavetank test --seeds 100 --isolated -- node --test
+  wavetank test --faults -- pytest test_orders.py
+  wavetank test --faults --time 300 --without 'crash broker' --json -- go test ./... > result.json
   wavetank test --postgres postgresql://shop:secret@localhost:5433/shop --peer redis-server -- pytest
   wavetank test -- wavetank serve --port 9092 -- pytest
 
 The command keeps its folder, environment, files and exit code, but reaches only its peers and its own servers.
 The clock jumps ahead whenever all threads wait. Go, Cargo, Maven and Gradle compile outside the simulation.
-The exit code is 124 if all threads wait for ever, and 125 if the simulation cannot run the command.)";
+The exit code is 124 if all threads wait for ever, and 125 if the simulation cannot run the command.
+
+With --faults, it is 1 if a test fails or crashes under a fault, 6 if one hangs, 4 if one fails without faults,
+9 if --time is over before the first fault, and 11 if the result is inconclusive.)";
 
 struct TestArguments {
   launch::TestRun run;
   std::uint64_t seeds = 0;
-  std::size_t jobs = 1;
+  std::size_t jobs = 0;  // 0: not given
+  bool has_faults = false;
+  search::Settings search;
+  std::int64_t time_s = 0;
+  std::string known;
+  bool json = false;
   std::string launched_folder;
   std::string folder_of_peers;
 };
@@ -104,6 +119,35 @@ void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
       });
 }
 
+void add_test_fault_options(CLI::App& app, TestArguments& out) {
+  app.option_defaults()->group("Faults");
+  CLI::Option* const faults = app.add_flag("--faults", out.has_faults,
+                                           "Run each test alone and isolated under each fault of its "
+                                           "requests, and then under drawn lists of faults")
+                                  ->excludes("--seeds", "--debugger");
+  for (CLI::Option* const option :
+       {app.add_option("--only", out.search.only,
+                       "Try only the fault or the test of this name. It can be repeated")
+            ->allow_extra_args(false)
+            ->option_text("NAME"),
+        app.add_option(
+               "--without", out.search.without,
+               "Leave out this test, or the faults whose names begin with these words. It can be repeated")
+            ->allow_extra_args(false)
+            ->option_text("PATTERN"),
+        app.add_option("--known", out.known, "Fail only on findings that this earlier --json result lacks")
+            ->option_text("FILE"),
+        add_whole_number(app, "--time", out.time_s, 1, INT32_MAX,
+                         "Start no run after this many seconds, and draw further lists until then")
+            ->option_text("SECONDS"),
+        app.add_option_function<std::string>(
+               "--shard", [&out](const std::string& text) { take_shard(text, out.search); },
+               "Try only shard I of N of the faults. 'wavetank explore --merge' joins the results")
+            ->option_text("I/N"),
+        app.add_flag("--json", out.json, "Print the result as one JSON object")})
+    option->needs(faults);
+}
+
 void add_test_options(CLI::App& app, TestArguments& out) {
   launch::TestRun& run = out.run;
   add_whole_number(app, "--seed", run.seed, 0, UINT64_MAX,
@@ -113,8 +157,8 @@ void add_test_options(CLI::App& app, TestArguments& out) {
       app, "--seeds", out.seeds, 1, 1'000'000,
       "Look for a flaky test: try this many seeds from --seed on, and show the first that fails");
   add_whole_number(app, "--jobs", out.jobs, 1, 256,
-                   "Run this many seeds side by side. Without --isolated they share the real files")
-      ->needs(seeds);
+                   "Number of parallel runs: by default 1 for --seeds, and one for each core with --faults. "
+                   "Without --isolated, seeds share the real files");
   add_surroundings_options(app, run);
   app.add_option_function<std::string>(
          "--date", [&run](const std::string& text) { run.date_ns = *parse_date(text); },
@@ -136,6 +180,7 @@ void add_test_options(CLI::App& app, TestArguments& out) {
       ->capture_default_str();
   app.add_option(launch::kLaunchedOption, out.launched_folder)->group("");
   app.add_option(launch::kStartPeersOption, out.folder_of_peers)->group("");
+  add_test_fault_options(app, out);
 }
 
 int refuse_test_usage(const std::string& problem) {
@@ -143,38 +188,45 @@ int refuse_test_usage(const std::string& problem) {
   return kExitUsage;
 }
 
-// Returns those of the test's property ENVIRONMENT. Any other parent's variables may be secrets.
-std::vector<std::string> variables_of_ctest() {
-  const std::optional<Launch> parent = launch_of(::getppid());
-  std::vector<std::string> added;
-  if (!parent || std::filesystem::path(parent->arguments.front()).filename() != "ctest") return added;
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    const std::string text = *variable;
-    if (!text.starts_with("CTEST_") && std::ranges::count(parent->environment, text) == 0)
-      added.push_back(text);
+int run_fault_search(TestArguments& arguments) {
+  launch::TestRun& run = arguments.run;
+  search::Settings& settings = arguments.search;
+  if (const Status read = take_known(arguments.known, settings); !read.ok())
+    return refuse_test_usage(std::string(message_of(read)));
+  settings.seed = run.seed;
+  settings.jobs = arguments.jobs == 0 ? usable_cores() : arguments.jobs;
+  settings.time_ns = arguments.time_s * kSecond_ns;
+  settings.repeats = 1;
+  settings.is_interrupted = [] { return launch::ending_signal() != 0; };
+  settings.tell = search::Console(true);
+  const launch::RepeatLine repeat(run);
+  search::Summary summary;
+  summary.command = shell_line(run.command);
+  summary.repeat_head = repeat.head + " --faults";
+  summary.repeat_tail = repeat.tail;
+  summary.shard = settings.shard;
+  summary.shards = settings.shards;
+  summary.virtual_time = run.is_isolated = true;
+  const std::optional<search::SearchError> error = launch::search_faults(run, settings, summary);
+  if (error && !error->message.empty()) {
+    launch::tell_user(error->message);
+  } else {
+    launch::write_whole(arguments.json ? STDERR_FILENO : STDOUT_FILENO,
+                        printable_lines(search::results_text(summary)));
+    if (arguments.json)
+      launch::write_whole(STDOUT_FILENO, cluster::json::serialize(search::summary_to_json(summary)) + "\n");
   }
-  return added;
+  return error ? exit_code_for(*error) : exit_code_for(summary);
 }
 
-// CTest and npm choose the folder and the program, so the line cannot count on the user's shell for them.
-std::string repeat_line(const launch::TestRun& run) {
-  std::vector<std::string> words = run.options();
-  const std::vector<std::string> command = launch::lasting_command(run.command);
-  const bool is_of_npm = std::getenv("npm_lifecycle_event") != nullptr;
-  words.insert(words.begin(), is_of_npm ? "wavetank" : program_invocation_name);
-  if (is_of_npm) words.insert(words.begin(), {"npx", "--no", "--"});
-  if (const std::vector<std::string> variables = variables_of_ctest(); !variables.empty()) {
-    words.insert(words.begin(), variables.begin(), variables.end());
-    words.insert(words.begin(), "env");
-  }
-  words.emplace_back("--");
-  words.insert(words.end(), command.begin(), command.end());
-  std::error_code ignored;
-  const char* const shell_folder = std::getenv("PWD");
-  if (shell_folder == nullptr || std::filesystem::equivalent(shell_folder, ".", ignored))
-    return shell_line(words);
-  return "(cd " + shell_quoted(std::filesystem::current_path(ignored).string()) + " && " + shell_line(words) +
-         ")";
+int run_in_session(TestArguments& arguments) {
+  if (arguments.has_faults) return run_fault_search(arguments);
+  launch::TestRun& run = arguments.run;
+  const int code = arguments.seeds == 0
+                       ? launch::run_once(run)
+                       : launch::sweep_seeds(run, arguments.seeds, std::max<std::size_t>(arguments.jobs, 1));
+  if (code != 0) launch::print_own_line("Repeat: " + launch::RepeatLine(run).text());
+  return code;
 }
 
 int run_test_arguments(TestArguments& arguments) {
@@ -186,8 +238,7 @@ int run_test_arguments(TestArguments& arguments) {
     launch::catch_ending_signals(!run.debugger.empty());
     run.folder = arguments.launched_folder;
     if (!run.folder.empty()) return launch::run_for_session(run);
-    code = launch::run_test_session(run, arguments.seeds, arguments.jobs);
-    if (code != 0) launch::print_own_line("Repeat: " + repeat_line(run));
+    code = launch::in_test_session(run, [&arguments] { return run_in_session(arguments); });
   } catch (const process::Problem& problem) {
     launch::tell_user("The command " + problem.text(process::FrontEnd::test_command));
   } catch (const std::filesystem::filesystem_error& error) {
@@ -219,6 +270,9 @@ int run_test_command(std::vector<std::string> command_line) {
         unknown_option_problem(app).value_or(arguments.run.command.empty() ? lacks_command : error.what()));
   }
   if (arguments.run.command.empty()) return refuse_test_usage(lacks_command);
+  if (arguments.jobs != 0 && arguments.seeds == 0 && !arguments.has_faults)
+    return refuse_test_usage("--jobs requires --seeds or --faults");
+  if (is_in_test_run() && arguments.has_faults) return refuse_test_usage(kSearchInTestRun);
   if (is_in_test_run()) {
     if (!arguments.folder_of_peers.empty()) {
       if (!launch::start_peers(arguments.run, arguments.folder_of_peers)) return launch::kExitNotSimulated;

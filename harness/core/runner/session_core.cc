@@ -117,6 +117,15 @@ void SessionCore::execute(std::string request, DurationNs wait_ns, Callback<std:
   cluster::json::object command;
   if (options_.clock != ClockMode::virtual_time && request.size() <= kLongestProcessCommand_bytes)
     command = cluster::parse_object(request).value_or(cluster::json::object());
+  if (!command_hook_) return run_command(command, std::move(request), wait_ns, std::move(done));
+  const RunCommand run = [this, command, request = std::move(request), wait_ns](Callback<std::string> told) {
+    run_command(command, request, wait_ns, std::move(told));
+  };
+  command_hook_(json_access::text_at(command, "do"), run, std::move(done));
+}
+
+void SessionCore::run_command(const cluster::json::object& command, std::string request, DurationNs wait_ns,
+                              Callback<std::string> done) {
   // Only a flowing clock brings an effect about without the caller asking for time to pass.
   const std::function<bool()> effect =
       options_.clock == ClockMode::flow ? effect_of(command, simulated_.cluster()) : nullptr;

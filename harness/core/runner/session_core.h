@@ -9,6 +9,7 @@
 
 #include "harness/core/journal/replay.h"
 #include "harness/core/runner/core_options.h"
+#include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
 
@@ -42,6 +43,12 @@ class SessionCore {
   // know of the cluster.
   void execute_at_start(std::string request, Callback<std::string> done);
 
+  // The hook gets each command of execute(), and decides when to `run` it. A long command has no name there.
+  using RunCommand = std::function<void(Callback<std::string> done)>;
+  using CommandHook =
+      std::function<void(const std::string& name, const RunCommand& run, Callback<std::string> done)>;
+  void set_command_hook(CommandHook hook) { command_hook_ = std::move(hook); }
+
   // Is like Runner::advance(), but rejects a negative duration and one above kLongestJump_ns.
   void advance(DurationNs by_ns, bool silence_counts, Callback<Status> done);
   // The status is NotFound if no advance is in progress.
@@ -59,6 +66,8 @@ class SessionCore {
   Status stop_recording();
 
  private:
+  void run_command(const cluster::json::object& command, std::string request, DurationNs wait_ns,
+                   Callback<std::string> done);
   void step_until_ready(DurationNs spent_ns, Callback<Status> done);
   void step_until_answered(std::string response, DurationNs spent_ns, Callback<std::string> done);
   void wait_for_operation(const std::string& operation, DurationNs wait_ns, Callback<std::string> done);
@@ -67,6 +76,7 @@ class SessionCore {
   const CoreOptions& options_;
   SimulatedCluster& simulated_;
   std::function<std::string()> diagnose_;
+  CommandHook command_hook_;
   Runner& runner_;
 };
 

@@ -67,6 +67,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"remove_rule", "remove rule {rule}"},
     {"release_rule", "release what rule {rule} holds"},
     {"remove_rules", "remove all rules"},
+    {"any_faults", "allow any fault"},
+    {"end_faults", "end the faults"},
     {"block", "block the link from {from} to {to}"},
     {"unblock", "unblock the link from {from} to {to}"},
     {"clog", "clog the link from {from} to {to}"},

@@ -1,11 +1,9 @@
 #include "harness/embed/agent/process_agent.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <thread>
@@ -13,6 +11,7 @@
 
 #include "harness/embed/agent/client_processes.h"
 #include "harness/embed/agent/launch_watch.h"
+#include "harness/embed/agent/test_agent.h"
 #include "harness/host/system/data_files.h"
 #include "harness/search/names.h"
 #include "harness/search/run_folder.h"
@@ -21,14 +20,6 @@ namespace wt::harness::search {
 namespace {
 
 thread_local std::string assigned_run_folder;
-
-// Creating a folder is atomic, so clusters that start at the same time get different numbers.
-std::optional<std::size_t> claim_number(const std::string& run_folder) {
-  for (std::size_t number = 0;; ++number) {
-    if (::mkdir(cluster_folder(run_folder, number).c_str(), S_IRWXU) == 0) return number;
-    if (errno != EEXIST) return std::nullopt;
-  }
-}
 
 }  // namespace
 
@@ -44,7 +35,7 @@ ProcessAgent::ProcessAgent(SessionOptions& options) {
   // supervisor.
   if (run_folder.empty() || options.clock == ClockMode::virtual_time || options.drive != Drive::thread)
     return;
-  const std::optional<std::size_t> number = claim_number(run_folder);
+  const std::optional<std::size_t> number = claim_cluster_number(run_folder);
   if (!number) return;
   run_folder_ = std::move(run_folder);
   number_ = *number;
@@ -217,7 +208,7 @@ void ProcessAgent::log(const ProcessEvent& event, TimeNs time_ns) {
 namespace wt::harness {
 
 std::unique_ptr<Agent> make_agent(SessionOptions& options) {
-  return std::make_unique<search::ProcessAgent>(options);
+  return search::join_test_search(options, std::make_unique<search::ProcessAgent>(options));
 }
 
 void watch_client_processes(Driver& driver, cluster::Cluster& cluster) {

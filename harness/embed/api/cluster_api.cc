@@ -182,6 +182,16 @@ void Cluster::reset() {
   impl->tell(call("reset"));
 }
 
+void Cluster::any_faults() {
+  const auto impl = impl_;
+  impl->tell(call("any_faults"));
+}
+
+void Cluster::end_faults() {
+  const auto impl = impl_;
+  impl->tell(call("end_faults"));
+}
+
 std::vector<std::string> Cluster::warnings() const {
   const auto impl = impl_;
   const json::object response = impl->ask("warnings");

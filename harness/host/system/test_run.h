@@ -1,6 +1,7 @@
 // What a cluster does differently under `wavetank test`. Elsewhere these functions have no effect.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 namespace wt::harness {
@@ -12,6 +13,8 @@ void mark_cluster_thread();
 void note_warning_in_test_run(const std::string& text);
 // The summary of a sweep has these. The shim itself counts the clusters that share its clock.
 void count_in_test_run(int clusters, int requests);
+// Returns the requests so far, to all clusters of the run.
+std::int64_t requests_in_test_run();
 
 inline constexpr const char* kSearchInTestRun =
     "A search cannot run below 'wavetank test', because it needs the real clock and controls its own runs. "

@@ -18,7 +18,7 @@ Fault counter_of(const RequestRow& request) {
 }
 
 std::uint64_t passes_of(const Passes& passes, std::string_view api) {
-  const auto found = passes.find(counter_name(counter_of(*find_request(api))));
+  const auto found = passes.find(counter_name(*find_request(api)));
   return found == passes.end() ? 0 : found->second;
 }
 
@@ -40,6 +40,10 @@ bool is_plain(Kind kind) {
 
 std::string counter_name(const Fault& fault) {
   return fault.site.api.empty() ? fault.point : fault.point + " for " + fault.site.api;
+}
+
+std::string counter_name(const RequestRow& request) {
+  return counter_name(counter_of(request));
 }
 
 std::vector<Fault> counters_of(const cluster::ClusterOptions& options) {

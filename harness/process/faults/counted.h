@@ -21,6 +21,9 @@ std::string counter_name(const Fault& fault);
 // The rules that count the passes of every point and request which a cluster with these options has.
 std::vector<Fault> counters_of(const cluster::ClusterOptions& options);
 
+// The key of a request in Passes.
+std::string counter_name(const RequestRow& request);
+
 // Some `count` of 1 … last, the first and the last among them.
 std::vector<std::uint64_t> spread(std::uint64_t last, std::uint64_t count);
 

@@ -23,6 +23,7 @@ bool is_of_pulsar(const Fault& fault) {
 }
 
 const char* point_of(Kind kind, bool is_pulsar) {
+  if (kind == Kind::late_markers) return is_pulsar ? "pulsar.txn.markers.call" : "txn.markers.call";
   if (is_pulsar) return "pulsar.command.received";
   if (kAtDeliveries.has(kind)) return "kafka.fetch.read";
   return row_of(kind).has(after_handling) ? "kafka.request.answered" : "kafka.request.received";
@@ -45,7 +46,7 @@ Kind kind_of_rule(const Fault& fault) {
   Kind found = Kind::point;
   for (std::size_t index = 0; index < kKinds.size(); ++index) {
     const KindRow& row = kKinds.at(index);
-    if (row.has(of_outage_stage)) continue;
+    if (row.has(of_outage_stage) || row.has(repeats)) continue;
     if (row.action == fault.action && (found == Kind::point || row.delay_ms == fault.delay_ms))
       found = static_cast<Kind>(index);
   }
@@ -145,9 +146,10 @@ Fault rule_fault(std::string point, std::string action, std::string api, std::st
 json::object rule_of(const Fault& fault) {
   const Site& site = fault.site;
   json::object rule{{"point", fault.point}};
-  if (is_of_pulsar(fault) && !site.api.empty()) {
+  const bool names_request = !site.api.empty() && fault.kind != Kind::late_markers;
+  if (is_of_pulsar(fault) && names_request) {
     rule["command"] = fault.kind == Kind::kill_during ? "FLOW" : site.api;
-  } else if (!site.api.empty() && !kAtDeliveries.has(fault.kind)) {
+  } else if (names_request && !kAtDeliveries.has(fault.kind)) {
     rule["api"] = site.api;
   }
   for (const auto& [name, filter] :

@@ -56,6 +56,7 @@ enum class Kind : std::uint8_t {
   unappended_timeout,
   appended_timeout,
   transactional_input,
+  late_markers,  // Only the search of a test has it.
   own,
   point,
 };
@@ -199,6 +200,8 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
      loses_response | delays_response | lasts | after_handling | of_outage_stage, "answer",
      kPastAutomaticCommit_ms},
     {Kind::transactional_input, "aborted transactions in", Subject::input, Situations::all, of_outage_stage},
+    {Kind::late_markers, "late markers after", Subject::request, Situations::first_and_middle,
+     repeats | waits, "delay", kPastAutomaticCommit_ms},
     {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.
     {Kind::point, "fault of the cluster", Subject::cluster, Situations::all, 0, "", 3'000},

@@ -268,18 +268,23 @@ std::string find_program(const std::string& name, const std::string& folder, con
   refuse_program(name, searches ? "is not on PATH" : "is no executable file");
 }
 
-Program prepare_program(const std::vector<std::string>& command, Variables variables, ShimLoad load) {
+Program prepare_program(const std::vector<std::string>& command, Variables variables, ShimLoad load,
+                        ProgramAdapter* adapter) {
   Program program;
   program.path = command.front();
   program.arguments = command;
   resolve_scripts(program, program.path, [](const std::string& path) { return path; });
   if (load == load_none) variables.try_emplace("TMPDIR", kScratchPath);
+  if (adapter != nullptr) {
+    program.traits = inspect_executable(program.path).traits;
+    adapter->adapt(program, command.front(), std::filesystem::current_path(), variables);
+  }
   complete_program(program, std::move(variables), load);
   return program;
 }
 
 std::optional<Program> answer_exec(Channel& channel, const Message& request, const std::string& folder,
-                                   ShimLoad load) {
+                                   ShimLoad load, ProgramAdapter* adapter) {
   std::vector<std::string> words = absl::StrSplit(request.payload, '\0');
   words.pop_back();
   const auto real_path = [&](const std::string& path) -> std::string {
@@ -301,6 +306,10 @@ std::optional<Program> answer_exec(Channel& channel, const Message& request, con
   program.arguments = {words.begin() + 3, first_variable};
   try {
     resolve_scripts(program, words[2], real_path);
+    if (adapter != nullptr) {
+      program.traits = inspect_executable(program.path).traits;
+      adapter->adapt(program, words[2], words[0], variables);
+    }
     complete_program(program, std::move(variables), load);
   } catch (const Problem& problem) {
     if (problem.exec_error == 0) throw;

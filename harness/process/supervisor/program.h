@@ -26,15 +26,25 @@ struct Program {
   std::string path_for_exec() const;
 };
 
+// It sees each program that a test command starts, and may change what runs.
+class ProgramAdapter {
+ public:
+  virtual ~ProgramAdapter() = default;
+  // `name` is the program's path inside the simulation, and `folder` its working folder.
+  virtual void adapt(Program& program, const std::string& name, const std::string& folder,
+                     Variables& variables) = 0;
+};
+
 // Returns the variables of this process that a service needs to find its code.
 Variables inherited_variables();
 // Returns an absolute path, found as a shell in `folder` would find it.
 std::string find_program(const std::string& name, const std::string& folder, const Variables& variables);
 // Takes the command of a service, whose first word is an absolute path.
-Program prepare_program(const std::vector<std::string>& command, Variables variables, ShimLoad load);
+Program prepare_program(const std::vector<std::string>& command, Variables variables, ShimLoad load,
+                        ProgramAdapter* adapter = nullptr);
 // Responds to a ShimExec, and returns the program that takes over unless the exec fails. `folder` is the real
 // folder of the run.
 std::optional<Program> answer_exec(Channel& channel, const Message& request, const std::string& folder,
-                                   ShimLoad load);
+                                   ShimLoad load, ProgramAdapter* adapter);
 
 }  // namespace wt::harness::process

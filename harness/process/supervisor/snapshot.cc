@@ -49,7 +49,7 @@ Snapshot::Snapshot(Workspace& workspace, Launch launch, Birth birth, Plan plan, 
       birth_(birth),
       plan_(plan),
       folder_(workspace_.next_folder()),
-      program_(prepare_program(launch_.command, launch_.variables, launch_.load)),
+      program_(prepare_program(launch_.command, launch_.variables, launch_.load, launch_.adapter)),
       settings_({program_.settings}),
       output_(::memfd_create("output", MFD_CLOEXEC)) {
   if (!output_.is_open()) throw_system_problem("memfd_create", errno);
@@ -88,7 +88,8 @@ void Snapshot::run_to_snapshot() {
     }
     if (const auto* const late = message->as<ShimTooLate>()) throw ShimTooLate{late->fork};
     if (const auto* const exec = message->as<ShimExec>()) {
-      const std::optional<Program> program = answer_exec(channel_, *message, folder_.path(), launch_.load);
+      const std::optional<Program> program =
+          answer_exec(channel_, *message, folder_.path(), launch_.load, launch_.adapter);
       if (program) settings_.insert(program->settings);
       has_sanitizer_ = has_sanitizer_ || (program && program->traits.is_sanitized != 0);
       runs_python_ = runs_python_ || (program && program->traits.runtime == runtime_python);

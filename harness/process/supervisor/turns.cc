@@ -199,9 +199,10 @@ void Supervisor::note_settings(const Instance& instance, const std::string& sett
 
 void Supervisor::on_exec(Instance& instance, const Message& request) {
   const bool is_replayed = instance.parent == nullptr;
-  const std::optional<Program> program = is_replayed ? instance.transcript->next_program()
-                                                     : answer_exec(instance.channel, request, folder_.path(),
-                                                                   instance.service->spec.launch.load);
+  const std::optional<Program> program =
+      is_replayed ? instance.transcript->next_program()
+                  : answer_exec(instance.channel, request, folder_.path(), instance.service->spec.launch.load,
+                                instance.service->spec.launch.adapter);
   if (instance.transcript && !is_replayed) instance.transcript->note_program(program);
   if (!program) return;
   note_settings(instance, program->settings);

@@ -336,7 +336,8 @@ bool Draft::changes_nothing(const json::object& call) {
   if (word == "set_disk_bytes") return !call.contains("size_bytes") && !commands_.contains(word);
   if (word == "heal")
     return !commands_.contains("block") && !commands_.contains("clog") && !commands_.contains("damage");
-  return word.empty() || word == "read_records" || word == "dump" || word.ends_with("_requests");
+  return word.empty() || word == "read_records" || word == "dump" || word.ends_with("_requests") ||
+         word == "any_faults" || word == "end_faults";
 }
 
 void Draft::on_call(std::string_view request) {

@@ -404,6 +404,18 @@ func (client *Client) RemoveRules() error {
 	return client.call("remove_rules", nil, nil)
 }
 
+// AnyFaults under `wavetank test --faults`, the test's assertions must hold under every fault from here on.
+// Without that flag it does nothing.
+func (client *Client) AnyFaults() error {
+	return client.call("any_faults", nil, nil)
+}
+
+// EndFaults under `wavetank test --faults`, it ends the faults, and waits for crashed brokers and late
+// transaction markers. Without that flag it does nothing.
+func (client *Client) EndFaults() error {
+	return client.call("end_faults", nil, nil)
+}
+
 // Block drops all messages from one node to another.
 func (client *Client) Block(request BlockRequest) error {
 	return client.call("block", request, nil)

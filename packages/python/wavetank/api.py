@@ -2611,6 +2611,28 @@ class Api:
         }
         self._run("remove_rules", fields)
 
+    def any_faults(
+        self,
+    ) -> None:
+        """
+        Under `wavetank test --faults`, the test's assertions must hold under every fault from here on.
+        Without that flag it does nothing.
+        """
+        fields: dict[str, Any] = {
+        }
+        self._run("any_faults", fields)
+
+    def end_faults(
+        self,
+    ) -> None:
+        """
+        Under `wavetank test --faults`, it ends the faults, and waits for crashed brokers and late transaction
+        markers. Without that flag it does nothing.
+        """
+        fields: dict[str, Any] = {
+        }
+        self._run("end_faults", fields)
+
     def block(
         self,
         *,

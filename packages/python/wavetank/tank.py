@@ -312,6 +312,14 @@ class Wavetank:
         """Removes all rules, restores links, ports and dead brokers, and clears all topics."""
         self.call("POST", "/v1/reset")
 
+    def any_faults(self) -> None:
+        """Under `wavetank test --faults`, the assertions must hold under every fault from here on."""
+        self.api.any_faults()
+
+    def end_faults(self) -> None:
+        """Ends those faults, and waits until the cluster has recovered. Both do nothing without the flag."""
+        self.api.end_faults()
+
     def topics(self) -> list[str]:
         return [topic.name for topic in self.call("GET", "/v1/topics").topics]
 

@@ -64,6 +64,11 @@ Result<Nothing> remove_fault_rules(const Context& context, const Nothing&) {
   return run_ready(context);
 }
 
+// The harness arms and removes the rules of a search, so a replay needs only the place of the mark.
+Result<Nothing> mark_for_search(const Context&, const Nothing&) {
+  return Nothing();
+}
+
 struct ReleaseRequest : RuleIdRequest {
   std::optional<std::int64_t> count;
 
@@ -242,6 +247,13 @@ Subject rule_commands() {
               .route("DELETE", "/v1/rules/{id:rule}")
               .example(R"({"rule":1})"),
           command<&remove_fault_rules>("remove_rules", "Removes all rules.").route("DELETE", "/v1/rules"),
+          command<&mark_for_search>("any_faults",
+                                    "Under `wavetank test --faults`, the test's assertions must hold under "
+                                    "every fault from here on. Without that flag it does nothing."),
+          command<&mark_for_search>(
+              "end_faults",
+              "Under `wavetank test --faults`, it ends the faults, and waits for crashed brokers and late "
+              "transaction markers. Without that flag it does nothing."),
       },
   };
 }

@@ -8,6 +8,15 @@
 
 namespace wt::harness {
 
+namespace {
+
+TestCounts* shared_counts() {
+  static void* const function = is_in_test_run() ? ::dlsym(RTLD_DEFAULT, WT_TEST_COUNTS_FUNCTION) : nullptr;
+  return function == nullptr ? nullptr : reinterpret_cast<TestCounts* (*)()>(function)();
+}
+
+}  // namespace
+
 bool is_in_test_run() {
   static const bool is_inside = ::access(WT_TEST_PATH, F_OK) == 0;
   return is_inside;
@@ -18,12 +27,16 @@ void begin_test_case(const std::string& name) {
 }
 
 void count_in_test_run(int clusters, int requests) {
-  static void* const function = is_in_test_run() ? ::dlsym(RTLD_DEFAULT, WT_TEST_COUNTS_FUNCTION) : nullptr;
-  if (function == nullptr) return;
+  TestCounts* const counts = shared_counts();
+  if (counts == nullptr) return;
   // Only one thread runs at a time, but ThreadSanitizer does not know that.
-  TestCounts* const counts = reinterpret_cast<TestCounts* (*)()>(function)();
   __atomic_fetch_add(&counts->clusters, clusters, __ATOMIC_RELAXED);
   __atomic_fetch_add(&counts->requests, requests, __ATOMIC_RELAXED);
+}
+
+std::int64_t requests_in_test_run() {
+  const TestCounts* const counts = shared_counts();
+  return counts == nullptr ? 0 : __atomic_load_n(&counts->requests, __ATOMIC_RELAXED);
 }
 
 void note_warning_in_test_run(const std::string& text) {

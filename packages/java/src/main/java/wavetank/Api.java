@@ -340,6 +340,22 @@ public final class Api {
     call.apply("remove_rules", Map.of());
   }
 
+  /**
+   * Under {@code wavetank test --faults}, the test's assertions must hold under every fault from here on.
+   * Without that flag it does nothing.
+   */
+  public void anyFaults() {
+    call.apply("any_faults", Map.of());
+  }
+
+  /**
+   * Under {@code wavetank test --faults}, it ends the faults, and waits for crashed brokers and late
+   * transaction markers. Without that flag it does nothing.
+   */
+  public void endFaults() {
+    call.apply("end_faults", Map.of());
+  }
+
   /** Drops all messages from one node to another. */
   public void block(BlockRequest request) {
     call.apply("block", request.fields());

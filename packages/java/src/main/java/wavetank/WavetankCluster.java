@@ -340,6 +340,16 @@ public class WavetankCluster implements AutoCloseable {
     call("POST", "/v1/reset", null);
   }
 
+  /** Under {@code wavetank test --faults}, the assertions must hold under every fault from here on. */
+  public void anyFaults() {
+    call("POST", "/v1/commands/any_faults", Map.of());
+  }
+
+  /** Ends those faults, and waits until the cluster has recovered. Both do nothing without the flag. */
+  public void endFaults() {
+    call("POST", "/v1/commands/end_faults", Map.of());
+  }
+
   /** Loads a dump or the output of {@code kcat -J}, and returns the number of its records. */
   public long load(Path file, LoadOption... options) {
     return DataFiles.load(this, file, List.of(options));

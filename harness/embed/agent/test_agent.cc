@@ -1,0 +1,186 @@
+#include "harness/embed/agent/test_agent.h"
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <utility>
+
+#include "harness/core/simulation/rule_request.h"
+#include "harness/host/system/test_run.h"
+#include "harness/process/faults/fault.h"
+#include "harness/search/run_folder.h"
+#include "harness/search/test_folder.h"
+#include "sim/cluster/recovery.h"
+#include "sim/cluster/transactions.h"
+
+namespace wt::harness::search {
+namespace {
+
+std::string why_without_faults(const SessionOptions& options) {
+  if (options.clock == ClockMode::frozen) return "a cluster with a frozen clock would never recover";
+  if (options.drive != Drive::thread) return "a cluster that its caller drives cannot recover by itself";
+  return options.resumed ? "a resumed cluster has the requests of an earlier run" : "";
+}
+
+bool has_pending_markers(cluster::Cluster& cluster) {
+  return std::ranges::any_of(cluster::transactional_ids(cluster), [&cluster](const std::string& id) {
+    const std::string state =
+        cluster::find_transaction(cluster, id).value_or(cluster::TransactionView()).state;
+    return state.starts_with("Prepare") || state == "COMMITTING" || state == "ABORTING";
+  });
+}
+
+// It has no thread of its own, so a run takes the course of that without faults until the first one fires.
+class TestAgent final : public Agent {
+ public:
+  TestAgent(SessionOptions& options, std::unique_ptr<Agent> inner) : inner_(std::move(inner)) {
+    const json::value plan = parse_or_null(read_file(kTestFolder + "/clusters.json"));
+    if (!plan.is_object() || options.clock == ClockMode::virtual_time) return;
+    const std::size_t number = claim_cluster_number(kTestFolder).value_or(0);
+    folder_ = cluster_folder(kTestFolder, number);
+    if (number_at<std::size_t>(plan, "cluster") == number)
+      faults_ = faults::faults_from_json(member(plan, "faults"));
+    planned_window_ = number_at<std::size_t>(plan, "window");
+    if (options.recording.where != RecordingOptions::Where::file)
+      options.recording = {RecordingOptions::Where::file, folder_ + "/run.wtj"};
+  }
+
+  Status attach(Session& session, bool fixture, const std::vector<std::string>& variables) override {
+    join(session);
+    return inner_->attach(session, fixture, variables);
+  }
+  Status attach_embedded(Session& session) override {
+    join(session);
+    return inner_->attach_embedded(session);
+  }
+  void wait_for_ending() const override { inner_->wait_for_ending(); }
+
+ private:
+  cluster::Cluster& cluster() { return core_->simulated().cluster(); }
+  void note(const json::object& event) const {
+    std::ofstream(folder_ + "/events", std::ios::app) << json::serialize(event) << '\n';
+  }
+  void execute(const json::object& command) {
+    core_->runner().execute(json::serialize(command), [](const StatusOr<std::string>&) {});
+  }
+  void after_each_turn(const std::function<void()>& look) {
+    core_->runner().watch([look] { return look(), false; }, kNever_ns, [](const StatusOr<bool>&) {});
+  }
+
+  void join(Session& session) {
+    if (session.options().clock == ClockMode::virtual_time) return;
+    core_ = &session.core();
+    if (folder_.empty())
+      return session.driver().call([this] { after_each_turn([this] { show_requests(); }); }).IgnoreError();
+    if (const std::string why = why_without_faults(session.options()); !why.empty())
+      return note({{"obstacle", why}});
+    std::error_code ignored;  // The link is needed only if the test has chosen the file.
+    std::filesystem::create_hard_link(session.recording().path, folder_ + "/run.wtj", ignored);
+    // A suite that fixes the ports has written the first one into its clients' settings.
+    has_one_address_ = session.options().cluster.brokers == 1 || has_fixed_port(session.options());
+    session.driver()
+        .call([this] {
+          core_->set_command_hook(std::bind_front(&TestAgent::on_command, this));
+          after_each_turn([this] { follow_faults(); });
+          arm();
+        })
+        .IgnoreError();
+  }
+
+  static bool has_fixed_port(const SessionOptions& options) {
+    return (!options.ports.empty() && options.ports.front() != 0) ||
+           (!options.pulsar_ports.empty() && options.pulsar_ports.front() != 0);
+  }
+
+  void show_requests() {
+    if (const std::int64_t now = requests_in_test_run(); std::exchange(requests_, now) != now)
+      std::ofstream(kTestFolder + "/requests", std::ios::app) << '.';
+  }
+
+  void arm() {
+    for (std::size_t index = 0; index < faults_.size() && window_.number == planned_window_; ++index) {
+      const json::object request = rule_request(faults::rule_of(faults_[index])).value();
+      core_->runner().execute(json::serialize(request), [this, index](const StatusOr<std::string>& response) {
+        const auto rule = number_at<RuleId>(parse_or_null(response.value_or("")), "rule");
+        rules_.push_back(rule);
+        unfired_[rule] = index;
+      });
+    }
+  }
+
+  void disarm() {
+    for (const RuleId rule : std::exchange(rules_, {})) {
+      if (cluster().rules().state(rule)) execute({{"do", "remove_rule"}, {"rule", rule}});
+    }
+  }
+
+  void on_command(const std::string& name, const SessionCore::RunCommand& run, Callback<std::string> done) {
+    // Markers are 6 s late, and a crashed broker may have to wait for its old session to end.
+    constexpr DurationNs kRecovery_ns = 20 * kSecond_ns;
+    if (window_.follow(name)) {
+      disarm();
+      if (name == "any_faults") arm();
+      if (name == "reset" || name == "remove_rules") {
+        return run([this, done](std::string response) {
+          arm();
+          done(std::move(response));
+        });
+      }
+    }
+    if (!has_fired_ || (name != "end_faults" && name != "read_records")) return run(std::move(done));
+    const auto is_at_rest = [this] {
+      return restarts_.empty() && (!has_crashed_ || cluster::has_recovered(cluster())) &&
+             !has_pending_markers(cluster());
+    };
+    core_->runner().watch(is_at_rest, kRecovery_ns, [run, done](const StatusOr<bool>&) { run(done); });
+  }
+
+  void follow_faults() {
+    const TimeNs now_ns = cluster().kernel().now();
+    bool crashes = false;
+    std::erase_if(unfired_, [&](const auto& armed) {
+      if (cluster().rules().state(armed.first).value_or(FaultRules::RuleState()).hits == 0) return false;
+      note({{"fired", armed.second}, {"rule", armed.first}});
+      crashes = crashes || faults_[armed.second].kind == faults::Kind::crash_broker;
+      return has_fired_ = true;
+    });
+    has_crashed_ = has_crashed_ || crashes;
+    // The brokers that the test has stopped itself stay down.
+    for (const std::int32_t broker : cluster().broker_ids()) {
+      if (cluster().status(broker) != cluster::BrokerStatus::down) {
+        down_.erase(broker);
+        restarts_.erase(broker);
+      } else if (down_.insert(broker).second && crashes) {
+        restarts_[broker] = now_ns + kSecond_ns;
+        if (has_one_address_ && broker == cluster().broker_ids().front()) note({{"bootstrap_is_down", true}});
+      } else if (restarts_.contains(broker) && restarts_[broker] <= now_ns) {
+        restarts_[broker] = now_ns + kSecond_ns;
+        execute({{"do", "restart_broker"}, {"broker", broker}});
+      }
+    }
+  }
+
+  const std::unique_ptr<Agent> inner_;
+  SessionCore* core_ = nullptr;
+  std::string folder_;  // It is empty in a survey.
+  std::int64_t requests_ = requests_in_test_run();
+  std::vector<faults::Fault> faults_;
+  std::size_t planned_window_ = 0;
+  FaultWindow window_;
+  std::vector<RuleId> rules_;
+  std::map<RuleId, std::size_t> unfired_;  // The values are indexes of faults.
+  std::set<std::int32_t> down_;
+  std::map<std::int32_t, TimeNs> restarts_;
+  bool has_one_address_ = false;
+  bool has_fired_ = false;
+  bool has_crashed_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Agent> join_test_search(SessionOptions& options, std::unique_ptr<Agent> agent) {
+  if (!is_in_test_run() || !file_exists(kTestFolder + "/clusters.json")) return agent;
+  return std::make_unique<TestAgent>(options, std::move(agent));
+}
+
+}  // namespace wt::harness::search

@@ -1,0 +1,156 @@
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/** Reports each test of the JUnit Platform to {@code wavetank test}, and runs one alone without its build tool. */
+public final class WavetankProbe implements TestExecutionListener {
+  private static final String REPORT = System.getenv("WAVETANK_PROBE_REPORT");
+  private static Properties propertiesAtStart;
+
+  private final File requests = new File(new File(REPORT).getParent(), "requests");
+  private final Map<String, Long> requestsBefore = new ConcurrentHashMap<>();
+
+  public static void premain(String arguments) {
+    propertiesAtStart = (Properties) System.getProperties().clone();
+  }
+
+  /** Takes the unique id of a test. */
+  public static void main(String[] arguments) {
+    LauncherFactory.create().execute(
+        LauncherDiscoveryRequestBuilder.request().selectors(DiscoverySelectors.selectUniqueId(arguments[0])).build());
+    System.exit(0);
+  }
+
+  @Override
+  public void testPlanExecutionStarted(TestPlan plan) {
+    if (propertiesAtStart == null) return;
+    tell("\"options\":[" + options().stream().map(WavetankProbe::quoted).collect(Collectors.joining(",")) + "]");
+    propertiesAtStart = null;
+  }
+
+  @Override
+  public void testPlanExecutionFinished(TestPlan plan) {
+    tell("\"done\":true");
+  }
+
+  @Override
+  public void executionStarted(TestIdentifier test) {
+    requestsBefore.put(test.getUniqueId(), requests.length());
+    if (test.isTest()) tell(named(test) + ",\"ending\":\"unfinished\"");
+  }
+
+  @Override
+  public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+    boolean hasRequests = requests.length() > requestsBefore.remove(test.getUniqueId());
+    if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+      tell(named(test) + "," + failure(test, result.getThrowable().orElseGet(AssertionError::new)));
+    } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
+      tell(named(test) + ",\"ending\":\"skipped\"");
+    } else if (test.isTest()) {
+      tell(named(test) + ",\"ending\":\"passed\",\"requests\":" + hasRequests);
+    }
+  }
+
+  // A build tool sets the tests' properties only after the start.
+  private static List<String> options() {
+    List<String> options = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    for (String name : new TreeSet<>(System.getProperties().stringPropertyNames())) {
+      String value = System.getProperty(name);
+      if (!value.equals(propertiesAtStart.getProperty(name))) options.add("-D" + name + "=" + value);
+    }
+    options.removeIf(option -> option.matches(
+        "(?s)-javaagent:.*/probe\\.jar|-D(java\\.class\\.path=|surefire\\.|jvm=|org\\.gradle\\.|.*=worker\\.org\\.gradle).*"));
+    options.addAll(Arrays.asList("-cp", classPath(), "WavetankProbe"));
+    return options;
+  }
+
+  // Surefire leaves JUnit's launcher and engines out of the property.
+  private static String classPath() {
+    Set<String> entries = new LinkedHashSet<>(Arrays.asList(System.getProperty("java.class.path").split(":")));
+    try {
+      for (URL manifest : Collections.list(ClassLoader.getSystemResources("META-INF/MANIFEST.MF"))) {
+        if (manifest.getProtocol().equals("jar")) entries.add(URI.create(manifest.getPath().split("!")[0]).getPath());
+      }
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+    entries.removeIf(entry -> entry.isEmpty() || entry.contains("/surefirebooter"));
+    return String.join(":", entries);
+  }
+
+  private static String classOf(TestIdentifier test) {
+    return test.getSource().filter(MethodSource.class::isInstance).map(source -> ((MethodSource) source).getClassName())
+        .orElse("");
+  }
+
+  private static String named(TestIdentifier test) {
+    String name = (classOf(test).isEmpty() ? "" : classOf(test) + ".") + test.getLegacyReportingName().replace("()", "");
+    return "\"name\":" + quoted(name) + ",\"selector\":[" + quoted(test.getUniqueId()) + "]";
+  }
+
+  // A wait of Awaitility, of JUnit or of the fixture that has timed out counts as an assertion.
+  private static boolean isAssertion(Throwable failure) {
+    String type = failure.getClass().getName();
+    StackTraceElement[] stack = failure.getStackTrace();
+    return failure instanceof AssertionError || type.equals("org.awaitility.core.ConditionTimeoutException")
+        || failure instanceof TimeoutException && stack.length > 0 && stack[0].getClassName().startsWith("org.junit.")
+        || type.equals("wavetank.WavetankException") && String.valueOf(failure.getMessage()).contains("waited in vain");
+  }
+
+  private static String failure(TestIdentifier test, Throwable failure) {
+    boolean isAssertion = false;
+    Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < 8; cause = cause.getCause(), depth++) isAssertion |= isAssertion(cause);
+    String place = Arrays.stream(failure.getStackTrace()).filter(frame -> frame.getClassName().equals(classOf(test)))
+        .findFirst().map(frame -> ",\"file\":" + quoted(sourceOf(frame)) + ",\"line\":" + frame.getLineNumber()).orElse("");
+    return "\"ending\":" + quoted(isAssertion ? "assertion" : "exception") + ",\"text\":" + quoted(failure.toString()) + place;
+  }
+
+  private static String sourceOf(StackTraceElement frame) {
+    String name = String.valueOf(frame.getFileName());
+    String folder = frame.getClassName().replaceAll("[^.]*$", "").replace('.', '/');
+    return "src/test/" + (name.endsWith(".kt") ? "kotlin/" : "java/") + folder + name;
+  }
+
+  private static String quoted(String text) {
+    StringBuilder out = new StringBuilder("\"");
+    for (char letter : text.toCharArray()) {
+      boolean isPlain = letter >= ' ' && letter != '"' && letter != '\\';
+      out.append(isPlain ? String.valueOf(letter) : String.format("\\u%04x", (int) letter));
+    }
+    return out.append('"').toString();
+  }
+
+  private static synchronized void tell(String members) {
+    try (FileOutputStream report = new FileOutputStream(REPORT, true)) {
+      report.write(("{" + members + "}\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+}

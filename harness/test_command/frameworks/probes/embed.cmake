@@ -1,0 +1,11 @@
+# The probes become text in the program, so that a suite needs none of Wavetank's packages.
+set(names Python Node Java)
+set(files wavetank_probe.py probe.js WavetankProbe.java)
+set(probes "")
+foreach(name file IN ZIP_LISTS names files)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/${file})
+  file(READ ${CMAKE_CURRENT_LIST_DIR}/${file} text)
+  string(APPEND probes "inline constexpr const char* k${name}Probe = R\"probe(${text})probe\";\n")
+endforeach()
+file(CONFIGURE OUTPUT wavetank_probes.h CONTENT "#pragma once\n@probes@" @ONLY)
+target_include_directories(wt_tools PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

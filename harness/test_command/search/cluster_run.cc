@@ -1,0 +1,60 @@
+#include "harness/test_command/search/cluster_run.h"
+
+#include <fstream>
+#include <tuple>
+
+#include "harness/check/traffic/history_reader.h"
+#include "harness/check/traffic/taps.h"
+#include "harness/search/run_folder.h"
+
+namespace wt::harness::launch {
+
+using namespace traffic;
+
+ClusterRun::ClusterRun(const std::filesystem::path& files, std::size_t number)
+    : recording(search::cluster_folder(files, number) + "/run.wtj") {
+  std::ifstream events(search::cluster_folder(files, number) + "/events");
+  for (std::string line; std::getline(events, line);) {
+    const json::value event = parse_or_null(line);
+    obstacle += text_at(event, "obstacle");
+    has_lost_bootstrap = has_lost_bootstrap || flag_at(event, "bootstrap_is_down");
+    if (!member(event, "fired").is_null())
+      fired[number_at<std::size_t>(event, "fired")] = number_at<std::uint64_t>(event, "rule");
+  }
+}
+
+void ClusterRun::replay() {
+  windows = {{}};
+  const auto on_command = [this](const std::string& name, Taps& taps) {
+    for (const auto& fault : fired) taps.plan_rule(fault.second);
+    if (search::FaultWindow window = windows.back().first; window.follow(name))
+      windows.emplace_back(window, taps.so_far().requests.size());
+  };
+  const StatusOr<JournalReader> journal = JournalReader::open_file(recording);
+  StatusOr<History> replayed = journal.ok() ? read_history(*journal, 0, on_command) : journal.status();
+  history.problem = "a cluster has left no recording";
+  if (replayed.ok()) history = *std::move(replayed);
+}
+
+std::int64_t ClusterRun::legal_copies() const {
+  std::int64_t copies = 0;
+  std::map<std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>, std::uint64_t>
+      writers;
+  for (const WrittenRecord& record : history.records) {
+    if (record.idempotent || record.transactional) continue;
+    const std::uint64_t connection = record.request ? history.requests[*record.request].connection : 0;
+    const auto [first, is_new] = writers.try_emplace({record.at.topic, record.key, record.value}, connection);
+    if (!is_new && (first->second != connection || !record.request)) ++copies;
+  }
+  std::map<std::pair<std::string, RecordPosition>, std::uint64_t> readers;
+  for (const Delivery& delivery : history.deliveries) {
+    const ClientRequest& request = history.requests[delivery.request];
+    if (request.pulsar &&
+        readers.try_emplace({request.group, delivery.at}, request.connection).first->second !=
+            request.connection)
+      ++copies;
+  }
+  return copies;
+}
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,67 @@
+#include "harness/test_command/search/endings.h"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <array>
+
+#include "harness/core/timeline/text.h"
+#include "harness/search/command_output.h"
+
+namespace wt::harness::launch {
+namespace {
+
+const char* verb_of(How how) {
+  constexpr std::array kVerbs = {"does not run", "does not end", "skips",   "passes",
+                                 "fails",        "throws",       "crashes", "hangs"};
+  return kVerbs.at(static_cast<std::size_t>(how));
+}
+
+}  // namespace
+
+std::string ending_sentence(const SuiteTest& test, const TestEnding& ending) {
+  constexpr std::size_t kMaxText_bytes = 240;
+  std::string sentence = test.subject() + " " + verb_of(ending.how);
+  if (ending.line > 0)
+    absl::StrAppend(&sentence, " at ", std::filesystem::path(ending.file).filename().string(), ":",
+                    ending.line);
+  std::string text = absl::StrReplaceAll(ending.text, {{"\n", " "}, {"\t", " "}});
+  absl::RemoveExtraAsciiWhitespace(&text);
+  return sentence + (text.empty() ? "." : ": " + shortened(text, kMaxText_bytes));
+}
+
+std::string ending_cause(const SuiteTest& test, const TestEnding& ending) {
+  if (ending.line <= 0 || test.program == nullptr) return verb_of(ending.how);
+  const std::string start = absl::StrCat(verb_of(ending.how), " in ",
+                                         std::filesystem::path(ending.file).filename().string(), " at ");
+  const std::vector<std::string> lines = source_lines(test.program->folder, ending.file);
+  if (ending.line > std::ssize(lines)) return absl::StrCat(start, ending.line);
+  const auto end = lines.begin() + ending.line;
+  return absl::StrCat(start, end[-1], " #", std::count(lines.begin(), end, end[-1]));
+}
+
+std::vector<std::string> telling_output(const AloneRun& run) {
+  constexpr std::size_t kLines = 6;
+  if (run.ending.line > 0 && run.ending.how != How::crash) return {};
+  std::string output = run.output;
+  RE2::GlobalReplace(&output, R"((?m)^wavetank: .*\n|^.*/wavetank/\.search/.*\n)", "");
+  // Go and Python print all their stacks behind the reason.
+  RE2::Replace(&output, R"((?m)(^(?:panic: |fatal error: |Fatal Python error: )(?:.*\n){1,4})(?s:.*))",
+               R"(\1)");
+  return search::last_lines(output, kLines);
+}
+
+std::string failure_alone(const SuiteTest& test, const AloneRun& run) {
+  if (!run.problem.empty()) return test.subject() + " cannot run alone. " + run.problem;
+  // Go's list has the tests that -skip leaves out.
+  const bool is_missing = run.ending.how == How::absent && test.program->framework != Framework::go;
+  if (!run.ending.has_failed() && !is_missing) return "";
+  std::string text = "Alone and without faults, " + ending_sentence(test, run.ending);
+  for (const std::string& line : telling_output(run)) text += "\n    | " + line;
+  return text;
+}
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,18 @@
+// The words for the way in which a test has ended.
+#pragma once
+
+#include "harness/test_command/search/suite.h"
+
+namespace wt::harness::launch {
+
+// "test_orders fails at test_shop.py:12: assert 2 == 1"
+std::string ending_sentence(const SuiteTest& test, const TestEnding& ending);
+// Returns what the failures of one finding share. It has the text of a line instead of its number, so that it
+// survives an edit elsewhere in the file.
+std::string ending_cause(const SuiteTest& test, const TestEnding& ending);
+// Returns the end of the output, unless the framework has said where the test failed.
+std::vector<std::string> telling_output(const AloneRun& run);
+// Says how a run without faults has failed, or returns nothing.
+std::string failure_alone(const SuiteTest& test, const AloneRun& run);
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,143 @@
+#include "harness/test_command/search/suite.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+#include <re2/re2.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/environment.h"
+#include "harness/search/command_output.h"
+#include "harness/test_command/run_apart.h"
+#include "harness/test_command/run_facts.h"
+
+namespace wt::harness::launch {
+namespace {
+
+std::string end_of_output(const TestRun& run) {
+  constexpr std::streamoff kMax_bytes = 64 << 10;
+  std::ifstream file(run.output_file(), std::ios::ate);
+  file.seekg(std::max<std::streamoff>(0, static_cast<std::streamoff>(file.tellg()) - kMax_bytes));
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+// The first failure that the framework reports counts, even if the process hangs or dies afterwards.
+TestEnding ending_of(const SuiteTest& test, const Simulation& simulation, int exit_code) {
+  TestEnding ending;
+  bool is_complete = true;
+  for (const TestProgram& program : simulation.programs) {
+    is_complete = is_complete && program.is_complete;
+    for (const ReportedTest& one : program.tests) {
+      if (one.ending.has_failed()) return one.ending;
+      ending.how = std::max(ending.how, one.ending.how);
+    }
+  }
+  if (simulation.end.hangs) return {.how = How::hang, .text = simulation.end.problem};
+  const std::string code = absl::StrCat("Its exit code is ", exit_code, ".");
+  if (exit_code > 128 || !is_complete || ending.how == How::unfinished)
+    return {.how = How::crash, .text = code};
+  if (test.program != nullptr) return ending;
+  return {.how = exit_code == 0 ? How::passed : How::assertion, .text = code};
+}
+
+}  // namespace
+
+Suite::Suite(const TestRun& run) : run_(run) {
+  constexpr std::size_t kLastLines = 15;
+  RunPlan{.choice = {.is_survey = true}, .limit_ns = run.wait_limit_s * kSecond_ns}.save(run.folder);
+  const int exit_code = run_apart(run);
+  RunFacts facts = RunFacts::sum_in(run.folder);
+  warnings_ = std::move(facts.warnings);
+  warnings_.merge(facts.cluster_warnings);
+  simulations_ = Simulation::all_in(run.folder, true);
+  bool is_complete = true;
+  for (Simulation& simulation : simulations_) {
+    add_tests(simulation);
+    is_complete = is_complete && std::ranges::all_of(simulation.programs, &TestProgram::is_complete);
+  }
+  make_names_unique();
+  const auto has_failed = [](const SuiteTest& test) {
+    return test.reported != nullptr && test.reported->ending.has_failed();
+  };
+  if (is_complete && (exit_code == 0 || std::ranges::any_of(tests_, has_failed))) return;
+  failure_ = absl::StrCat("The command fails without faults, with exit code ", exit_code, ".",
+                          search::quoted_lines("It last printed:", end_of_output(run), kLastLines));
+}
+
+void Suite::add_tests(Simulation& simulation) {
+  for (const TestProgram& program : simulation.programs) {
+    for (const ReportedTest& test : program.tests)
+      tests_.push_back({test.name, &simulation, &program, &test});
+  }
+  if (!simulation.programs.empty() || simulation.end.requests == 0 || simulation.end.exit_code != 0 ||
+      !simulation.end.problem.empty())
+    return;
+  // Cargo's test programs stay, under a name with a hash. Those of other tools cannot run without their tool.
+  std::string name;
+  for (const std::string& word : simulation.start.command)
+    RE2::PartialMatch(word, R"(/deps/([^/]+)-[0-9a-f]{16}$)", &name);
+  if (name.empty() && simulation.start.command != run_.command) {
+    if (std::exchange(needs_build_tool_, true)) return;
+    simulation.start = {run_.command, environment_with({})};
+  }
+  tests_.push_back({name, &simulation});
+}
+
+// " + " joins the names of several faults.
+void Suite::make_names_unique() {
+  std::map<std::string, int> counts;
+  for (const SuiteTest& test : tests_) ++counts[test.name];
+  std::map<std::string, int> taken;
+  for (SuiteTest& test : tests_) {
+    if (counts[test.name] > 1 && test.program != nullptr) test.name.insert(0, test.program->title + " ");
+    test.name = absl::StrReplaceAll(printable(test.name), {{" + ", "+"}});
+    if (const int number = ++taken[test.name]; number > 1) absl::StrAppend(&test.name, " (", number, ")");
+  }
+}
+
+std::filesystem::path Suite::own_folder() const {
+  return run_.folder.parent_path() / absl::StrCat("job-", absl::Dec(::getpid(), absl::kZeroPad7));
+}
+
+void Suite::remove_files() const {
+  std::error_code ignored;
+  std::filesystem::remove_all(own_folder(), ignored);
+}
+
+AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan) const {
+  TestRun run = run_;
+  run.seed = seed;
+  run.folder = own_folder();
+  if (test.program != nullptr) {
+    plan.choice = {
+        .program = test.program->key, .test = test.reported->name, .arguments = test.program->options};
+    std::ranges::copy(test.reported->selector, back_inserter(plan.choice.arguments));
+    for (const TestProgram& program : test.simulation->programs)
+      plan.choice.programs[program.key] = program.framework;
+  }
+  remove_files();
+  plan.save(run.folder);
+  const int exit_code = run_apart(run, test.simulation->start);
+  AloneRun out;
+  out.output = end_of_output(run);
+  RunFacts facts = RunFacts::sum_in(run.folder);
+  out.warnings = std::move(facts.warnings);
+  out.warnings.merge(facts.cluster_warnings);
+  const std::vector<Simulation> all = Simulation::all_in(run.folder, false);
+  const auto busiest =
+      std::ranges::max_element(all, {}, [](const Simulation& one) { return one.end.requests; });
+  if (busiest == all.end()) {
+    out.problem = "The run did not take place." + search::quoted_lines("It last printed:", out.output, 3);
+    return out;
+  }
+  if (!busiest->end.hangs) out.problem = busiest->end.problem;
+  out.ending = ending_of(test, *busiest, exit_code);
+  out.duration_ns = busiest->end.duration_ns;
+  out.files = busiest->files;
+  return out;
+}
+
+}  // namespace wt::harness::launch

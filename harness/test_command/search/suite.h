@@ -1,0 +1,60 @@
+// The tests of a command, and the way to run each alone.
+#pragma once
+
+#include <set>
+
+#include "harness/test_command/watched_run.h"
+
+namespace wt::harness::launch {
+
+struct SuiteTest {
+  std::string name;  // It is unique, and empty if the whole command is the only test.
+  const Simulation* simulation = nullptr;
+  // Both are null without a known framework.
+  const TestProgram* program = nullptr;
+  const ReportedTest* reported = nullptr;
+
+  std::string subject() const { return name.empty() ? "The command" : name; }
+};
+
+struct AloneRun {
+  TestEnding ending;
+  std::string problem;  // Why the simulation could not run it.
+  DurationNs duration_ns = 0;
+  std::filesystem::path files;  // See Simulation.
+  std::string output;           // Only its end is kept.
+  std::set<std::string> warnings;
+};
+
+class Suite {
+ public:
+  // Surveys the command in a run without faults. It may throw a process::Problem.
+  explicit Suite(const TestRun& run);
+  Suite(const Suite&) = delete;
+  Suite& operator=(const Suite&) = delete;
+
+  const std::vector<SuiteTest>& tests() const { return tests_; }
+  // Says how the survey has failed, unless failed tests explain that.
+  const std::string& failure() const { return failure_; }
+  const std::set<std::string>& warnings() const { return warnings_; }
+  // Each run then starts the build tool, whose files are real.
+  bool needs_build_tool() const { return needs_build_tool_; }
+
+  // The files of the run stay until this process starts another or calls remove_files().
+  AloneRun run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan) const;
+  void remove_files() const;
+
+ private:
+  void add_tests(Simulation& simulation);
+  void make_names_unique();
+  std::filesystem::path own_folder() const;
+
+  const TestRun& run_;
+  std::vector<Simulation> simulations_;
+  std::vector<SuiteTest> tests_;
+  std::string failure_;
+  std::set<std::string> warnings_;
+  bool needs_build_tool_ = false;
+};
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,147 @@
+#include "harness/test_command/search/test_faults.h"
+
+#include <absl/strings/str_cat.h>
+
+#include "harness/process/faults/counted.h"
+#include "harness/search/command_output.h"
+#include "harness/search/run_folder.h"
+#include "harness/test_command/search/cluster_run.h"
+#include "harness/test_command/search/endings.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wt::harness::launch {
+namespace {
+
+using namespace traffic;
+using faults::Fault;
+using faults::Kind;
+
+// A property starts hundreds of clusters.
+constexpr std::uint64_t kMaxParts = 8;
+
+// The indexes of one window's requests, by API.
+using Requests = std::map<std::string, std::vector<std::size_t>>;
+
+// A test mostly begins by feeding input and ends by reading output. The work between them shows in the first
+// write to each topic, and in the first Fetch that brings records.
+std::set<std::uint64_t> chosen_passes(const History& history, const std::vector<std::size_t>& requests,
+                                      bool is_marked) {
+  constexpr std::uint64_t kMaxPasses = 6;
+  const bool changes_state = faults::changes_state(history.requests[requests.front()].api);
+  std::set<std::size_t> delivering;
+  for (const Delivery& delivery : history.deliveries) delivering.insert(delivery.request);
+  std::set<std::uint64_t> passes = {1, requests.size()};
+  std::set<std::vector<std::string>> topics;
+  for (std::size_t i = 0; i < requests.size() && passes.size() < kMaxPasses; ++i) {
+    if ((changes_state || delivering.contains(requests[i])) &&
+        topics.insert(history.requests[requests[i]].topics).second)
+      passes.insert(i + 1);
+  }
+  for (const std::uint64_t pass :
+       faults::spread(requests.size(), is_marked && changes_state ? kMaxPasses : 0))
+    passes.insert(pass);
+  return passes;
+}
+
+// The rules have no filter for a name, because tests often draw the names of their topics and groups.
+std::vector<Fault> faults_at(const History& history, const Requests& requests, bool is_marked) {
+  faults::Passes passes;
+  for (const auto& [api, all] : requests)
+    passes[faults::counter_name(*faults::find_request(api))] = all.size();
+  std::vector<Fault> kinds = faults::request_faults(passes, 1);
+  for (const auto& [api, all] : requests) {
+    if (faults::find_request(api)->role == faults::Role::transaction_end)
+      kinds.push_back(faults::request_fault(Kind::late_markers, {api}));
+  }
+  std::vector<Fault> found;
+  for (Fault& kind : kinds) {
+    // An ACK mostly has no response.
+    if (kind.site.api == "ACK") kind = faults::request_fault(kind.kind, kind.site);
+    const std::vector<std::size_t>& all = requests.at(kind.site.api);
+    for (const std::uint64_t pass : chosen_passes(history, all, is_marked)) {
+      Fault& fault = found.emplace_back(kind.at(pass));
+      const auto software = history.software.find(history.requests[all[pass - 1]].connection);
+      if (fault.kind == Kind::refused && software != history.software.end() &&
+          software->second.starts_with("Pulsar-CPP"))
+        fault.error = faults::kPulsarCppRefusal;
+    }
+  }
+  return found;
+}
+
+void add_parts(const ClusterRun& run, std::size_t cluster, std::vector<TestPart>& parts) {
+  const std::int64_t legal_copies = run.legal_copies();
+  for (std::size_t i = 0; i < run.windows.size(); ++i) {
+    const auto& [window, first] = run.windows[i];
+    if (!window.is_open) continue;
+    Requests requests;
+    for (std::size_t at = first;
+         at < (i + 1 < run.windows.size() ? run.windows[i + 1].second : run.history.requests.size()); ++at) {
+      if (const std::string& api = run.history.requests[at].api; faults::find_request(api) != nullptr)
+        requests[api].push_back(at);
+    }
+    parts.push_back({cluster, window.number, window.is_marked, legal_copies,
+                     faults_at(run.history, requests, window.is_marked)});
+  }
+}
+
+}  // namespace
+
+TestFaults TestFaults::of(const SuiteTest& test, const AloneRun& run) {
+  TestFaults out;
+  out.duration_ns = run.duration_ns;
+  out.warnings = {run.warnings.begin(), run.warnings.end()};
+  out.failure = failure_alone(test, run);
+  out.is_skipped = out.failure.empty() && run.ending.how != How::passed;
+  if (!out.failure.empty() || out.is_skipped) return out;
+  std::vector<TestPart> parts;
+  for (std::size_t number = 0; search::file_exists(search::cluster_folder(run.files, number)); ++number) {
+    ClusterRun cluster(run.files, number);
+    if (cluster.obstacle.empty()) cluster.replay();
+    if (const std::string why = cluster.obstacle + cluster.history.problem; !why.empty())
+      out.obstacles.push_back(why);
+    add_parts(cluster, number, parts);
+  }
+  // What precedes any_faults() only sets the test up.
+  const bool is_marked = std::ranges::any_of(parts, &TestPart::is_marked);
+  std::erase_if(parts, [is_marked](const TestPart& part) {
+    return part.faults.empty() || part.is_marked != is_marked;
+  });
+  if (is_marked && parts.empty()) out.obstacles.emplace_back("no client sends a request after any_faults()");
+  if (parts.size() > kMaxParts)
+    out.obstacles.push_back(absl::StrCat("only ", kMaxParts, " of a test's clusters and resets get faults"));
+  for (const std::uint64_t number : faults::spread(parts.size(), kMaxParts)) {
+    for (Fault& fault : out.parts.emplace_back(std::move(parts[number - 1])).faults) {
+      if (!test.name.empty()) fault.stem.insert(0, test.name + ": ");
+      if (parts.size() > 1) absl::StrAppend(&fault.stem, " in part ", number);
+    }
+  }
+  return out;
+}
+
+json::value TestFaults::to_json() const {
+  json::array all;
+  for (const TestPart& part : parts)
+    all.emplace_back(json::object{{"cluster", part.cluster},
+                                  {"window", part.window},
+                                  {"is_marked", part.is_marked},
+                                  {"legal_copies", part.legal_copies},
+                                  {"faults", faults::to_json(part.faults)}});
+  return json::object{{"failure", as_utf8(failure)},      {"is_skipped", is_skipped},
+                      {"duration_ns", duration_ns},       {"parts", all},
+                      {"obstacles", to_array(obstacles)}, {"warnings", to_array(warnings)}};
+}
+
+TestFaults TestFaults::from_json(const json::value& value) {
+  TestFaults out{text_at(value, "failure"),       flag_at(value, "is_skipped"),
+                 number_at(value, "duration_ns"), {},
+                 texts_at(value, "obstacles"),    texts_at(value, "warnings")};
+  if (!value.is_object()) out.failure = "The process of a run has died.";
+  for (const json::value& part : items(member(value, "parts")))
+    out.parts.push_back({number_at<std::size_t>(part, "cluster"), number_at<std::size_t>(part, "window"),
+                         flag_at(part, "is_marked"), number_at(part, "legal_copies"),
+                         faults::faults_from_json(member(part, "faults"))});
+  return out;
+}
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,137 @@
+#include "harness/test_command/search/test_runner.h"
+
+#include <absl/strings/str_cat.h>
+
+#include "harness/process/supervisor/problem.h"
+#include "harness/search/run_folder.h"
+#include "harness/test_command/search/endings.h"
+#include "harness/test_command/search/test_verdict.h"
+#include "harness/test_command/test_terminal.h"
+#include "sim/formats/text/utf8.h"
+#include "sim/kernel/hash.h"
+#include "sim/kernel/random.h"
+
+namespace wt::harness::launch {
+
+using namespace traffic;
+using faults::Fault;
+using oracle::VerdictKind;
+
+void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue& catalogue) {
+  for (TestPart& part : faults.parts) {
+    for (const Fault& fault : part.faults) {
+      catalogue.listed.push_back(fault);
+      // A step lets --only name any pass.
+      if (targets_by_stem_.emplace(fault.stem, targets_.size()).second && !settings_.only.empty())
+        catalogue.steps.push_back({fault});
+    }
+    targets_.push_back({&test, std::move(part), faults.duration_ns});
+  }
+}
+
+AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& faults,
+                              std::uint64_t seed) const {
+  RunPlan plan;
+  plan.clusters = json::serialize(json::object{
+      {"cluster", target.part.cluster}, {"window", target.part.window}, {"faults", faults::to_json(faults)}});
+  // A client may wait for its longest timeout after each fault.
+  plan.limit_ns =
+      2 * target.duration_ns +
+      from_ms(faults::kOutage_ms + faults::kWriteOutage_ms * std::max<std::int64_t>(1, std::ssize(faults)));
+  return suite_.run_alone(*target.test, seed, plan);
+}
+
+// The jobs share what these runs have shown, so each test pays for them once.
+std::optional<std::uint64_t> TestRunner::seed_that_fails_alike(const Target& target,
+                                                               const std::string& cause) const {
+  constexpr std::uint64_t kOtherSeeds = 4;
+  for (std::uint64_t further = 1; further <= kOtherSeeds && ending_signal() == 0; ++further) {
+    const std::string file =
+        run_.folder / absl::StrCat("ending-", target.test - suite_.tests().data(), "-", further);
+    std::string ending = read_file(file);
+    if (ending.empty()) {
+      ending = ending_cause(*target.test, run_with(target, {}, run_.seed + further).ending);
+      write_file(file, ending);
+    }
+    if (ending == cause) return run_.seed + further;
+  }
+  return std::nullopt;
+}
+
+search::Outcome TestRunner::outcome_of(const search::Job& job) const {
+  const std::vector<Fault>& faults = job.trial.faults;
+  const std::size_t index = targets_by_stem_.at(faults.front().stem);
+  const Target& target = targets_[index];
+  const SuiteTest& test = *target.test;
+  if (std::ranges::any_of(faults, [&](const Fault& one) { return targets_by_stem_.at(one.stem) != index; }))
+    return {.verdict = {VerdictKind::unexplained, test.name, job.trial.name(), "",
+                        "the faults belonged to different tests or parts"}};
+  const AloneRun run = run_with(target, faults, run_.seed);
+  ClusterRun cluster(run.files, target.part.cluster);
+  search::Trial fired;
+  for (const auto& fault : cluster.fired) fired.faults.push_back(faults.at(fault.first));
+  search::Outcome outcome{.verdict = judge_test(test, target.part, fired, run, cluster),
+                          .details = {{"fired", fired.faults.size()}}};
+  oracle::Verdict& verdict = outcome.verdict;
+  if (!oracle::is_failure(verdict.kind)) return outcome;
+
+  outcome.output = telling_output(run);
+  outcome.language = language_of(test.program == nullptr ? Framework::none : test.program->framework);
+  for (const Fault& fault : faults) outcome.rules.emplace_back(faults::rule_of(fault));
+  if (fired.has({faults::Kind::crash_broker}))
+    outcome.steps = "The search restarts the broker after a second.";
+  outcome.recording = run_.folder / absl::StrCat(job.run, ".wtj");
+  if (::rename(cluster.recording.c_str(), outcome.recording.c_str()) != 0) outcome.recording.clear();
+  if (const auto seed = target.part.is_marked ? std::nullopt : seed_that_fails_alike(target, verdict.cause)) {
+    verdict.kind = VerdictKind::unexplained;
+    verdict.cause = absl::StrCat("a flaky test failed as it does without faults under seed ", *seed);
+  } else if (test.program == nullptr) {
+    verdict.cause += " under " + (faults.size() == 1 ? faults.front().stem : "several faults");
+  }
+  return outcome;
+}
+
+search::Outcome TestRunner::perform(const search::Job& job) {
+  search::Outcome outcome;
+  try {
+    outcome = outcome_of(job);
+  } catch (const process::Problem& problem) {
+    outcome.verdict = {VerdictKind::internal_error, "", "The run " + problem.what};
+  }
+  suite_.remove_files();
+  if (ending_signal() != 0) return {.verdict = {VerdictKind::not_judged}, .test = search::TestEnd::given_up};
+  return outcome;
+}
+
+// A list would mostly end at its first fatal fault, so it has only faults that the test has survived alone.
+std::vector<search::Trial> TestRunner::draw_trials(const std::vector<search::Outcome>& so_far) {
+  constexpr std::size_t kMaxLists = 200'000;
+  std::vector<search::Trial> trials;
+  if (!settings_.only.empty() || (++rounds_ > 1 && settings_.time_ns == 0) || drawn_.size() > kMaxLists)
+    return trials;
+  std::set<std::string> survived;
+  for (const search::Outcome& outcome : so_far) {
+    if (outcome.is_required && outcome.verdict.kind == VerdictKind::passed) survived.insert(outcome.fault);
+  }
+  for (const Target& target : targets_) {
+    const bool is_marked = target.part.is_marked;
+    std::vector<Fault> pool = target.part.faults;
+    std::erase_if(pool, [&](const Fault& one) {
+      return !survived.contains(one.name()) || !(is_marked || kMildFaults.has(one.kind));
+    });
+    RandomStream random(fold64(fold64(hash_text(target.part.faults.front().stem), run_.seed), rounds_));
+    for (std::int64_t lists = is_marked ? 20 : 6; lists > 0 && !pool.empty(); lists -= settings_.shards) {
+      search::Trial trial{.seed = run_.seed};
+      for (std::uint64_t length = 2 + random.below(is_marked ? 3 : 1); length > 0; --length) {
+        const Fault& fault = pool[random.below(pool.size())];
+        // No setting protects a client from several brokers that fail together.
+        if (!faults::kBrokerFailures.has(fault.kind) || !trial.has(faults::kBrokerFailures))
+          trial.faults.push_back(fault);
+      }
+      if (trial.faults.size() > 1 && drawn_.insert(trial.name()).second) trials.push_back(std::move(trial));
+    }
+  }
+  return trials;
+}
+
+}  // namespace wt::harness::launch

@@ -1,0 +1,49 @@
+#include "harness/test_command/search/test_verdict.h"
+
+#include "harness/check/oracle/known_defects.h"
+#include "harness/search/assessment.h"
+#include "harness/test_command/search/endings.h"
+
+namespace wt::harness::launch {
+
+oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const search::Trial& fired,
+                           const AloneRun& run, ClusterRun& cluster) {
+  using enum oracle::VerdictKind;
+  const How how = run.ending.how;
+  // The cause of a note completes "In 3 runs, …".
+  const auto verdict = [&](oracle::VerdictKind kind, const std::string& cause,
+                           const std::string& defect = "") {
+    return oracle::Verdict{kind, test.name, ending_sentence(test, run.ending), defect, cause};
+  };
+  if (!run.problem.empty())
+    return {unexplained, test.name, run.problem, "", "the simulation could not go on"};
+  if (how == How::passed) return {fired.faults.empty() ? missed : passed, test.name};
+  if (fired.faults.empty()) return verdict(unexplained, "the test did not pass although no fault had fired");
+  if (how == How::absent) return verdict(surfaced, "the command ended before its test");
+  if (how == How::skipped) return verdict(surfaced, "the test skipped");
+
+  cluster.replay();
+  if (!cluster.history.violation.empty()) return {internal_error, test.name, cluster.history.violation};
+  if (const std::string defect =
+          oracle::known_defect_in_test(cluster.history, search::facts_of(fired), how == How::hang);
+      !defect.empty())
+    return verdict(not_judged, "the test met a documented defect: " + defect, defect);
+  if (how == How::exception)
+    return verdict(surfaced, "an exception ended the test before any assertion had failed");
+  if (how == How::assertion && !part.is_marked) {
+    if (!std::ranges::all_of(fired.faults,
+                             [](const faults::Fault& one) { return kMildFaults.has(one.kind); }))
+      return verdict(allowed,
+                     "an assertion failed after a refusal, an eviction, fencing or a long delay. After "
+                     "any_faults() that would be a finding");
+    if (cluster.legal_copies() > part.legal_copies)
+      return verdict(redelivered,
+                     "an assertion failed after a duplicate that at-least-once delivery permits. After "
+                     "any_faults() that would be a finding");
+    if (cluster.has_lost_bootstrap)
+      return verdict(allowed, "an assertion failed after the only bootstrap broker had crashed");
+  }
+  return verdict(how == How::hang ? stuck : test_fails, ending_cause(test, run.ending));
+}
+
+}  // namespace wt::harness::launch

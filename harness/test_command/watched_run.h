@@ -1,0 +1,54 @@
+// A run of a search. The search leaves a plan in the run's folder, and each simulation its result.
+#pragma once
+
+#include "harness/test_command/frameworks/probes.h"
+#include "harness/test_command/test_run.h"
+
+namespace wt::harness::launch {
+
+struct RunPlan {
+  TestChoice choice;
+  std::string clusters{};           // See search/test_folder.h.
+  DurationNs limit_ns = kNever_ns;  // A simulation that takes more virtual time hangs.
+
+  void save(const std::filesystem::path& folder) const;
+  static std::optional<RunPlan> find_in(const std::filesystem::path& folder);
+};
+
+struct SimulationEnd {
+  int exit_code = 0;
+  bool hangs = false;
+  std::string problem{};  // Why the supervisor has ended it.
+  DurationNs duration_ns = 0;
+  std::int64_t requests = 0;
+};
+
+// A build tool starts one for each of its test programs.
+struct Simulation {
+  Start start;
+  SimulationEnd end;
+  std::vector<TestProgram> programs;
+  std::filesystem::path files;  // What was search::kTestFolder.
+
+  // Their order does not depend on which came first.
+  static std::vector<Simulation> all_in(const std::filesystem::path& folder, bool is_survey);
+};
+
+// The simulation's side.
+class Watch {
+ public:
+  // `simulation` is the real folder of the supervisor.
+  Watch(const TestRun& run, RunPlan plan, const std::filesystem::path& simulation);
+
+  const RunPlan& plan() const { return plan_; }
+  Probes& probes() { return probes_; }
+  void save(const SimulationEnd& end) const;
+
+ private:
+  const TestRun& run_;
+  const RunPlan plan_;
+  const std::filesystem::path folder_;
+  Probes probes_;
+};
+
+}  // namespace wt::harness::launch
