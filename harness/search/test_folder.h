@@ -1,10 +1,12 @@
 // The folder through which a search of `wavetank test` talks to the clusters and the test frameworks of one
 // run. It has the same path in every run, because a path's length can change a program's course.
 //
-//   clusters.json       It is empty in a survey. Else it has the faults, and the cluster and window that arm
-//   them. requests            In a survey, it grows whenever a cluster has got requests. cluster-N/run.wtj
-//   the recording cluster-N/events    JSON lines: why the cluster cannot have faults, and each fault that has
-//   fired report-N            what the framework of a test program has reported
+//   clusters.json       the cluster and the window with faults; it is empty in a survey
+//   faults.json         It is read late, because the runs share all that comes before.
+//   requests            In a survey, it grows whenever a cluster has got requests.
+//   cluster-N/run.wtj   the recording
+//   cluster-N/events    JSON lines: why the cluster cannot have faults, or each that has fired
+//   report-N            what the framework of a test program has reported
 #pragma once
 
 #include <cstddef>

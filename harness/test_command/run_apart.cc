@@ -1,5 +1,6 @@
 #include "harness/test_command/run_apart.h"
 
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,17 +11,19 @@
 #include "harness/host/system/files.h"
 #include "harness/host/system/linux/descriptor.h"
 #include "harness/host/system/linux/process_tree.h"
+#include "harness/process/supervisor/channel.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/spawn.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
 
-int run_apart(const TestRun& run) {
-  return run_apart(run, {run.command, environment_with({})});
-}
+namespace {
 
-int run_apart(const TestRun& run, const Start& start) {
+// A byte asks for a branch, and a byte brings its exit code. start_program() needs the low numbers itself.
+constexpr int kTrunkLink = 100;
+
+pid_t start_apart(const TestRun& run, const Start& start, const skip::Descriptor& link) {
   std::error_code ignored;
   std::filesystem::create_directory(run.folder, ignored);
   const skip::Descriptor output(open_file(run.output_file(), O_WRONLY | O_CREAT | O_APPEND));
@@ -30,7 +33,11 @@ int run_apart(const TestRun& run, const Start& start) {
   spawn.arguments.insert(spawn.arguments.begin(), "wavetank");
   spawn.arguments.insert(spawn.arguments.end(), {kLaunchedOption, run.folder, "--"});
   spawn.arguments.insert(spawn.arguments.end(), start.command.begin(), start.command.end());
-  const pid_t child = process::spawn_child(spawn);
+  if (link.is_open()) spawn.descriptors[kTrunkLink] = link.get();
+  return process::spawn_child(spawn);
+}
+
+int await_apart(pid_t child) {
   for (int status = 0; ending_signal() == 0; ::usleep(2000)) {
     if (::waitpid(child, &status, WNOHANG) == child)
       return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
@@ -38,6 +45,44 @@ int run_apart(const TestRun& run, const Start& start) {
   ::kill(child, SIGTERM);
   await_child(child);
   return 128 + ending_signal();
+}
+
+}  // namespace
+
+int run_apart(const TestRun& run) {
+  return run_apart(run, {run.command, environment_with({})});
+}
+
+int run_apart(const TestRun& run, const Start& start) {
+  return await_apart(start_apart(run, start, skip::Descriptor()));
+}
+
+int Trunk::run_branch(const TestRun& run, const Start& start) {
+  if (is_waiting()) {
+    ::send(link_.get(), "", 1, MSG_NOSIGNAL);
+  } else {
+    process_ = start_apart(run, start, process::open_socket_pair(link_));
+  }
+  if (unsigned char code = 0; ::read(link_.get(), &code, 1) == 1) return code;
+  link_ = skip::Descriptor();
+  return await_apart(std::exchange(process_, 0));
+}
+
+void Trunk::end() {
+  link_ = skip::Descriptor();
+  if (is_waiting()) await_child(std::exchange(process_, 0));
+}
+
+bool serve_branches(const std::function<void()>& prepare) {
+  for (;; prepare()) {
+    const pid_t branch = ::fork();
+    if (branch < 0) process::throw_system_problem("starting a process", errno);
+    if (branch == 0) return true;
+    auto code = static_cast<unsigned char>(await_apart(branch));
+    if (ending_signal() != 0 || ::send(kTrunkLink, &code, 1, MSG_NOSIGNAL) != 1 ||
+        ::read(kTrunkLink, &code, 1) != 1)
+      return false;
+  }
 }
 
 }  // namespace wt::harness::launch

@@ -74,6 +74,10 @@ class TestHost final : public process::Surroundings, public process::Terminal {
     constexpr std::size_t kMaxWarnings = 1000;
     if (facts_.cluster_warnings.size() < kMaxWarnings) facts_.cluster_warnings.insert(text);
   }
+  bool wants_branches() const override { return search_ && search_->plan().has_branches; }
+  bool branch(const std::function<void()>& restore_files) override {
+    return search_ && search_->branch(restore_files);
+  }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -245,7 +249,10 @@ int TestHost::run() {
                                 " s of virtual time."));
   }
   leave_facts(command);
-  return conclude(command);
+  const int code = conclude(command);
+  if (search_ && search_->is_branch())
+    ::_exit(code);  // The trunk still needs the folders and the frozen tree.
+  return code;
 }
 
 int TestHost::conclude(const process::Service& command) const {

@@ -1,7 +1,11 @@
 #include "harness/test_command/test_session.h"
 
-#include <cerrno>
+#include <unistd.h>
 
+#include <cerrno>
+#include <csignal>
+
+#include "harness/host/system/posix/spawn.h"
 #include "harness/host/system/scratch.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/workspace.h"
@@ -34,6 +38,9 @@ int run_once(const TestRun& run) {
 }
 
 int run_for_session(const TestRun& run) {
+  // An interrupted search kills its jobs.
+  if (std::filesystem::exists(run.folder / "plan.json") && ::getsid(0) == ::getppid())
+    signal_at_parent_end(SIGTERM);
   const std::optional<int> code = run_with_build_tool(run);
   return code ? *code : run_in_simulation(run);
 }

@@ -12,6 +12,7 @@
 #include "harness/host/system/environment.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/search/test_folder.h"
+#include "harness/test_command/run_apart.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/kernel/hash.h"
 
@@ -67,6 +68,8 @@ void RunPlan::save(const fs::path& folder) const {
                           {"test", as_utf8(choice.test)},
                           {"arguments", to_array(choice.arguments)},
                           {"clusters", clusters},
+                          {"faults", faults},
+                          {"has_branches", has_branches},
                           {"limit_ns", limit_ns}};
   fs::create_directories(folder);
   write_or_throw(folder / "plan.json", json::serialize(plan));
@@ -81,7 +84,9 @@ std::optional<RunPlan> RunPlan::find_in(const fs::path& folder) {
                text_at(plan, "test"),
                texts_at(plan, "arguments")},
               text_at(plan, "clusters"),
-              number_at(plan, "limit_ns")};
+              text_at(plan, "faults"),
+              number_at(plan, "limit_ns"),
+              flag_at(plan, "has_branches")};
   for (const auto& program : member(plan, "programs").as_object())
     out.choice.programs[std::string(program.key())] = static_cast<Framework>(program.value().as_int64());
   return out;
@@ -106,6 +111,17 @@ Watch::Watch(const TestRun& run, RunPlan plan, const fs::path& simulation)
       probes_(plan_.choice, folder_, run.folder.parent_path()) {
   fs::create_directory(folder_);
   write_or_throw(folder_ / "clusters.json", plan_.clusters);
+  write_or_throw(folder_ / "faults.json", plan_.faults);
+}
+
+bool Watch::branch(const std::function<void()>& restore_files) {
+  const std::uintmax_t output_bytes = fs::file_size(run_.output_file());
+  return is_branch_ = serve_branches([&] {
+           restore_files();
+           fs::resize_file(run_.output_file(), output_bytes);
+           plan_ = RunPlan::find_in(run_.folder).value();
+           write_or_throw(folder_ / "faults.json", plan_.faults);
+         });
 }
 
 void Watch::save(const SimulationEnd& end) const {
@@ -130,7 +146,8 @@ void Watch::save(const SimulationEnd& end) const {
     write_or_throw(folder_ / "environment", absl::StrJoin(environment_with({}), separator));
   }
   const fs::path kept = run_.folder / absl::StrCat(::getpid(), ".watched");
-  if (::rename(folder_.c_str(), kept.c_str()) != 0) fs::copy(folder_, kept, fs::copy_options::recursive);
+  if (is_branch_ || ::rename(folder_.c_str(), kept.c_str()) != 0)
+    fs::copy(folder_, kept, fs::copy_options::recursive);
 }
 
 }  // namespace wt::harness::launch

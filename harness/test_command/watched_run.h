@@ -1,6 +1,8 @@
 // A run of a search. The search leaves a plan in the run's folder, and each simulation its result.
 #pragma once
 
+#include <functional>
+
 #include "harness/test_command/frameworks/probes.h"
 #include "harness/test_command/test_run.h"
 
@@ -8,8 +10,10 @@ namespace wt::harness::launch {
 
 struct RunPlan {
   TestChoice choice;
-  std::string clusters{};           // See search/test_folder.h.
+  std::string clusters{};  // See search/test_folder.h for both.
+  std::string faults{};
   DurationNs limit_ns = kNever_ns;  // A simulation that takes more virtual time hangs.
+  bool has_branches = false;        // See Trunk.
 
   void save(const std::filesystem::path& folder) const;
   static std::optional<RunPlan> find_in(const std::filesystem::path& folder);
@@ -43,10 +47,14 @@ class Watch {
   const RunPlan& plan() const { return plan_; }
   Probes& probes() { return probes_; }
   void save(const SimulationEnd& end) const;
+  // See process::Terminal. Each branch reads the plan anew.
+  bool branch(const std::function<void()>& restore_files);
+  bool is_branch() const { return is_branch_; }
 
  private:
   const TestRun& run_;
-  const RunPlan plan_;
+  RunPlan plan_;
+  bool is_branch_ = false;
   const std::filesystem::path folder_;
   Probes probes_;
 };

@@ -205,6 +205,8 @@ bool Runner::is_kafka(std::size_t listener) const {
 
 bool Runner::accept(std::size_t listener, const std::string& peer_host,
                     absl::FunctionRef<void(ConnectionId)> adopt) {
+  if (const auto prepare = std::exchange(before_first_client_, nullptr))
+    prepare([this](const std::string& request) { return record_and_execute(request); });
   // A broker limits connections by address as it accepts them. The id 0 stands for the next connection.
   if (!peer_host.empty() && is_kafka(listener)) {
     const std::string call = boundary_.simulated().introduction(0, "", peer_host);

@@ -108,6 +108,11 @@ class Runner final : private OutputReceiver {
   void set_command_check(std::function<Status(const std::string& request)> check) {
     command_check_ = std::move(check);
   }
+  // `prepare` is called once, before the first connection. Its `execute` takes effect at once.
+  using Execute = std::function<std::string(const std::string& request)>;
+  void before_first_client(std::function<void(const Execute& execute)> prepare) {
+    before_first_client_ = std::move(prepare);
+  }
   // Advances run one after the other. Timers for a client's silence stand still unless `silence_counts`. The
   // status is Aborted after end_advance(), and Cancelled if the run finishes on the way. A shared wall
   // clock moves by as much at the end.
@@ -176,6 +181,7 @@ class Runner final : private OutputReceiver {
   Recorder* recorder_;
   Guest* guest_ = nullptr;
   std::function<Status(const std::string&)> command_check_;
+  std::function<void(const Execute&)> before_first_client_;
   Boundary boundary_;
   Kernel& kernel_;
   Streams& streams_;

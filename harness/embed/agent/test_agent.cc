@@ -1,11 +1,14 @@
 #include "harness/embed/agent/test_agent.h"
 
+#include <unistd.h>
+
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <utility>
 
 #include "harness/core/simulation/rule_request.h"
+#include "harness/host/system/clock_link.h"
 #include "harness/host/system/test_run.h"
 #include "harness/process/faults/fault.h"
 #include "harness/search/run_folder.h"
@@ -38,9 +41,8 @@ class TestAgent final : public Agent {
     if (!plan.is_object() || options.clock == ClockMode::virtual_time) return;
     const std::size_t number = claim_cluster_number(kTestFolder).value_or(0);
     folder_ = cluster_folder(kTestFolder, number);
-    if (number_at<std::size_t>(plan, "cluster") == number)
-      faults_ = faults::faults_from_json(member(plan, "faults"));
-    planned_window_ = number_at<std::size_t>(plan, "window");
+    if (number_at<std::size_t>(plan, "cluster", SIZE_MAX) == number)
+      planned_window_ = number_at<std::size_t>(plan, "window");
     if (options.recording.where != RecordingOptions::Where::file)
       options.recording = {RecordingOptions::Where::file, folder_ + "/run.wtj"};
   }
@@ -82,7 +84,10 @@ class TestAgent final : public Agent {
         .call([this] {
           core_->set_command_hook(std::bind_front(&TestAgent::on_command, this));
           after_each_turn([this] { follow_faults(); });
-          arm();
+          core_->runner().before_first_client([this](const harness::Runner::Execute& at_once) {
+            has_clients_ = true;
+            arm(at_once);
+          });
         })
         .IgnoreError();
   }
@@ -97,14 +102,17 @@ class TestAgent final : public Agent {
       std::ofstream(kTestFolder + "/requests", std::ios::app) << '.';
   }
 
-  void arm() {
-    for (std::size_t index = 0; index < faults_.size() && window_.number == planned_window_; ++index) {
-      const json::object request = rule_request(faults::rule_of(faults_[index])).value();
-      core_->runner().execute(json::serialize(request), [this, index](const StatusOr<std::string>& response) {
-        const auto rule = number_at<RuleId>(parse_or_null(response.value_or("")), "rule");
-        rules_.push_back(rule);
-        unfired_[rule] = index;
-      });
+  void arm(const harness::Runner::Execute& at_once = nullptr) {
+    if (window_.number != planned_window_ || !has_clients_) return;
+    std::ignore = ::access(WT_TEST_BRANCH_PATH, F_OK);
+    faults_ = faults::faults_from_json(parse_or_null(read_file(kTestFolder + "/faults.json")));
+    for (std::size_t index = 0; index < faults_.size(); ++index) {
+      const std::string request = json::serialize(rule_request(faults::rule_of(faults_[index])).value());
+      const auto note_rule = [this, index](const StatusOr<std::string>& response) {
+        unfired_[rules_.emplace_back(number_at<RuleId>(parse_or_null(response.value_or("")), "rule"))] =
+            index;
+      };
+      at_once ? note_rule(at_once(request)) : core_->runner().execute(request, note_rule);
     }
   }
 
@@ -165,7 +173,8 @@ class TestAgent final : public Agent {
   std::string folder_;  // It is empty in a survey.
   std::int64_t requests_ = requests_in_test_run();
   std::vector<faults::Fault> faults_;
-  std::size_t planned_window_ = 0;
+  std::size_t planned_window_ = SIZE_MAX;
+  bool has_clients_ = false;
   FaultWindow window_;
   std::vector<RuleId> rules_;
   std::map<RuleId, std::size_t> unfired_;  // The values are indexes of faults.

@@ -20,6 +20,8 @@
 #define WT_TEST_CASE_PATH WT_TEST_PATH "/case/"
 // access() to this path passes on the cluster's warning that follows, which the test runner may hide.
 #define WT_TEST_WARNING_PATH WT_TEST_PATH "/warning/"
+// Runs with different faults may go on as forks from an access() to this path.
+#define WT_TEST_BRANCH_PATH WT_TEST_PATH "/branch"
 // The timers of a thread with this name do not show that a test gets anywhere.
 #define WT_CLUSTER_THREAD "wt:cluster"
 

@@ -65,6 +65,10 @@ bool serve_test_path(const char* path) {
     tree->test.peer_serial = ++tree->last_serial;
     return me->is_peer = me->only_serves = true;
   }
+  if (is_same_text(path, WT_TEST_BRANCH_PATH)) {
+    ASK(ShimHalt, .reason = halt_branch);
+    return true;
+  }
   const char* warning = after_prefix(path, WT_TEST_WARNING_PATH);
   if (warning != NULL) warn(problem_warning_of_cluster, 0, warning);
   const char* name = after_prefix(path, WT_TEST_CASE_PATH);

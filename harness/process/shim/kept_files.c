@@ -83,6 +83,11 @@ static long apply_locks(bool holds) {
 
 // --- freezing ---
 
+// The branches of a test command take turns in one folder, so they can use the frozen tree's open files.
+static bool keeps_folder(void) {
+  return is_test() && tree->is_instance;
+}
+
 static bool is_shared(const Object* file, const Process* holder) {
   FOR_PROCESSES(process) {
     for (int descriptor = 0; descriptor < kShimChannel && process != holder; ++descriptor) {
@@ -104,11 +109,11 @@ bool can_keep_files(const Process* process) {
     REAL(newfstatat, AT_FDCWD,
          format_text(link, sizeof link, "/proc/%d/fd/%d", (long)process->real_pid, (long)descriptor),
          &status);
-    if (!S_ISCHR(status.st_mode) && is_shared(file, process)) return false;
+    if (!keeps_folder() && !S_ISCHR(status.st_mode) && is_shared(file, process)) return false;
     if (!tree->is_instance) continue;
     const int own_locks = read_locks(process, descriptor, NULL, 0);
     all_locks += own_locks;
-    const bool has_name = S_ISREG(status.st_mode) && status.st_nlink > 0;
+    const bool has_name = keeps_folder() || (S_ISREG(status.st_mode) && status.st_nlink > 0);
     if (all_locks > kMaxKeptLocks || (file->place < place_scratch ? own_locks > 0 : !has_name)) return false;
   }
   return true;
@@ -145,6 +150,10 @@ void reopen_files(void) {
   static char path[kShimPath_bytes + kKeptName_bytes];
   for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) {
     if (!is_file(descriptor)) continue;
+    if (keeps_folder() && tree->is_resumed) {
+      REAL(lseek, descriptor, positions[descriptor], SEEK_SET);
+      continue;
+    }
     join_text(path, sizeof path, tree->paths.folder, names_in_run[descriptor]);
     if (names_in_run[descriptor][0] == 0 || !reopen(descriptor, path, positions[descriptor]))
       reopen(descriptor, link_of(descriptor), positions[descriptor]);

@@ -161,7 +161,7 @@ struct ShimRead {
   int32_t is_needed;  // The command cannot go on without it.
 };
 
-enum ShimHaltReason { halt_start, halt_failure };
+enum ShimHaltReason { halt_start, halt_failure, halt_branch };
 
 // A process of a test command stands where a debugger may want it.
 struct ShimHalt {

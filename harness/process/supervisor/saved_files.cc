@@ -44,8 +44,11 @@ void HeldFiles::add(const std::vector<pid_t>& processes) {
     for (const auto& link :
          std::filesystem::directory_iterator(absl::StrCat("/proc/", process, "/fd"), ignored)) {
       struct stat status {};
-      if (::stat(link.path().c_str(), &status) == 0 && S_ISREG(status.st_mode))
-        all.emplace(status.st_dev, status.st_ino);
+      if (::stat(link.path().c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
+      all.emplace(status.st_dev, status.st_ino);
+      const int descriptor = std::stoi(link.path().filename());
+      if (status.st_nlink == 0 && descriptor < kShimChannel)
+        unnamed[{status.st_dev, status.st_ino}] = link.path();
     }
     std::ifstream maps(absl::StrCat("/proc/", process, "/maps"));
     for (std::string line; std::getline(maps, line);) {
@@ -77,37 +80,60 @@ std::vector<std::string> SavedFiles::paths_in(const std::string& folder) const {
 std::unique_ptr<const SavedFiles> SavedFiles::save(Workspace& workspace, const std::string& folder,
                                                    std::set<std::string> spared, const HeldFiles& held,
                                                    const HeldFiles& held_by_peers) {
+  std::unique_ptr<SavedFiles> saved(new SavedFiles(workspace, std::move(spared)));
+  return saved->add_all(folder, held, held_by_peers) ? std::move(saved) : nullptr;
+}
+
+std::unique_ptr<const SavedFiles> SavedFiles::save_in_place(Workspace& workspace, const std::string& folder,
+                                                            const HeldFiles& held) {
+  std::unique_ptr<SavedFiles> saved(new SavedFiles(workspace, {}));
+  saved->is_in_place_ = true;
+  for (const auto& [inode, path] : held.unnamed) {
+    std::optional<std::string> content = content_of_file(path);
+    if (!content) return nullptr;
+    saved->unnamed_[path] = *std::move(content);
+  }
+  return saved->add_all(folder, held, {}) ? std::move(saved) : nullptr;
+}
+
+bool SavedFiles::add_all(const std::string& folder, const HeldFiles& held, const HeldFiles& held_by_peers) {
   constexpr std::int64_t kMostSaved_bytes = 32 << 20;
   constexpr std::int64_t kEntry_bytes = 16 << 10;  // Restoring an entry costs as much as so many bytes.
-  std::unique_ptr<SavedFiles> saved(new SavedFiles(workspace, std::move(spared)));
   std::int64_t size_bytes = 0;
   std::set<HeldFiles::Inode> seen;
-  for (const std::string& name : saved->paths_in(folder)) {
+  for (const std::string& name : paths_in(folder)) {
     const std::string path = absl::StrCat(folder, "/", name);
-    File& file = saved->files_[name];
+    File& file = files_[name];
     const mode_t& mode = file.status.st_mode;
-    if (::lstat(path.c_str(), &file.status) != 0) return nullptr;
+    if (::lstat(path.c_str(), &file.status) != 0) return false;
     const HeldFiles::Inode inode(file.status.st_dev, file.status.st_ino);
-    if (!seen.insert(inode).second || has_user_attributes(path)) return nullptr;
+    if ((!seen.insert(inode).second && !is_in_place_) || has_user_attributes(path)) return false;
     size_bytes += kEntry_bytes + file.status.st_size;
     if (size_bytes > kMostSaved_bytes ||
-        (S_ISDIR(mode) ? (mode & S_IRWXU) != S_IRWXU && ::geteuid() != 0 : !S_ISREG(mode)))
-      return nullptr;
+        (S_ISDIR(mode) ? (mode & S_IRWXU) != S_IRWXU && ::geteuid() != 0 : !S_ISREG(mode) && !is_in_place_))
+      return false;
     if (S_ISDIR(mode)) continue;
-    std::optional<std::string> content = content_of_file(path);
-    if (held.all.contains(inode)) file.link = absl::StrCat(saved->links_.path(), "/", seen.size());
-    if (!content || (!file.link.empty() && held_by_peers.all.contains(inode))) return nullptr;
-    if (!file.link.empty() && ::link(path.c_str(), file.link.c_str()) != 0) return nullptr;
+    std::optional<std::string> content = S_ISREG(mode) ? content_of_file(path) : "";
+    if (held.all.contains(inode) || is_in_place_) file.link = absl::StrCat(links_.path(), "/", files_.size());
+    if (!content || (!file.link.empty() && held_by_peers.all.contains(inode))) return false;
+    if (!file.link.empty() && ::link(path.c_str(), file.link.c_str()) != 0) return false;
     file.content = *std::move(content);
   }
-  return std::ranges::includes(seen, held.mapped) ? std::move(saved) : nullptr;
+  return std::ranges::includes(seen, held.mapped);
 }
 
 void SavedFiles::restore(const std::string& folder) const {
   namespace fs = std::filesystem;
+  for (const auto& [path, content] : unnamed_) {
+    if (content_of_file(path) != content) std::ofstream(path, std::ios::binary) << content;
+  }
   for (const std::string& name : paths_in(folder)) {
     const fs::path path = fs::path(folder) / name;
     const auto file = files_.find(name);
+    if (struct stat now{}; is_in_place_ && file != files_.end() && ::lstat(path.c_str(), &now) == 0 &&
+                           now.st_ino == file->second.status.st_ino &&
+                           (now.st_mode & S_IFMT) == (file->second.status.st_mode & S_IFMT))
+      continue;
     if (file == files_.end() || !file->second.link.empty() ||
         fs::is_directory(path) != S_ISDIR(file->second.status.st_mode))
       fs::remove_all(path);
@@ -115,14 +141,15 @@ void SavedFiles::restore(const std::string& folder) const {
   for (const auto& [name, file] : files_) {
     const std::string path = absl::StrCat(folder, "/", name);
     if (S_ISDIR(file.status.st_mode)) fs::create_directory(path);
-    if (!file.link.empty()) fs::create_hard_link(file.link, path);
-    if (S_ISDIR(file.status.st_mode) || content_of_file(path) == file.content) continue;
+    if (!file.link.empty() && !fs::exists(fs::symlink_status(path))) fs::create_hard_link(file.link, path);
+    if (!S_ISREG(file.status.st_mode) || content_of_file(path) == file.content) continue;
     ::chmod(path.c_str(), S_IRUSR | S_IWUSR);
     if (!(std::ofstream(path, std::ios::binary) << file.content << std::flush))
       throw_system_problem("writing '" + path + "'", errno);
   }
   for (const auto& [name, file] : files_) {
     const std::string path = absl::StrCat(folder, "/", name);
+    if (S_ISLNK(file.status.st_mode)) continue;
     const std::array times = {file.status.st_atim, file.status.st_mtim};
     if (::chown(path.c_str(), file.status.st_uid, file.status.st_gid) != 0 ||
         ::chmod(path.c_str(), file.status.st_mode & ALLPERMS) != 0 ||

@@ -21,6 +21,7 @@ struct HeldFiles {
 
   std::set<Inode> all;
   std::set<Inode> mapped;
+  std::map<Inode, std::string> unnamed;  // Their paths in /proc.
 };
 
 class SavedFiles {
@@ -31,6 +32,10 @@ class SavedFiles {
   static std::unique_ptr<const SavedFiles> save(Workspace& workspace, const std::string& folder,
                                                 std::set<std::string> spared, const HeldFiles& held,
                                                 const HeldFiles& held_by_peers);
+  // The same for a restore() into that very folder, beside the frozen holders. All files keep their inodes,
+  // so links and files without a name are no obstacle.
+  static std::unique_ptr<const SavedFiles> save_in_place(Workspace& workspace, const std::string& folder,
+                                                         const HeldFiles& held);
   // A file that needs no change keeps its inode too, because a peer may have it open.
   void restore(const std::string& folder) const;
 
@@ -45,6 +50,10 @@ class SavedFiles {
       : links_(workspace.next_folder()), spared_(std::move(spared)) {}
   std::vector<std::string> paths_in(const std::string& folder) const;
 
+  bool add_all(const std::string& folder, const HeldFiles& held, const HeldFiles& held_by_peers);
+
+  bool is_in_place_ = false;
+  std::map<std::string, std::string> unnamed_;  // The contents, by HeldFiles::unnamed.
   const RunFolder links_;
   const std::set<std::string> spared_;
   std::map<std::string, File> files_;  // Their paths are relative, so a folder precedes its entries.

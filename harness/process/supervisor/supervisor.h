@@ -253,6 +253,7 @@ class Supervisor {
   bool handle_for_test(Instance& instance, const Message& message);
   void on_outside_connection(Instance& instance, std::int64_t port, const std::string& unix_socket);
   void on_halt(Instance& instance, const ShimHalt& halt);
+  void on_branch(Instance& instance);
   void on_stuck(Instance& instance, const ShimStuck& stuck, const std::string& threads);
   void note_end_in_test(const Instance& instance, const ShimEnded& end, const std::string& subject);
 
@@ -319,6 +320,9 @@ class Supervisor {
   std::chrono::nanoseconds used_real_time_{0};
   std::chrono::steady_clock::time_point action_began_{};
   bool has_held_test_ = false;
+  // The branches of a test command share these, so none of them may let go of one.
+  std::shared_ptr<FrozenTree> branch_tree_;
+  std::unique_ptr<const SavedFiles> branch_files_;
   std::optional<PeerOutage> peer_outage_;
   std::optional<TimeNs> deploy_ns_;  // It is there once a fault has struck.
   std::uint64_t sends_ = 0;

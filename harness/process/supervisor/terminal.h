@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,11 @@ class Terminal {
   virtual void note_real_file(const std::string& path, bool is_new) = 0;
   virtual void note_counts(std::int64_t clusters, std::int64_t requests) = 0;
   virtual void note_cluster_warning(const std::string& text) = 0;
+
+  // A search goes on from one place with different faults. branch() returns true in a fork of this process
+  // for each such run, and false in this one after the last. It calls `restore_files` between them.
+  virtual bool wants_branches() const = 0;
+  virtual bool branch(const std::function<void()>& restore_files) = 0;
 };
 
 }  // namespace wt::harness::process

@@ -88,7 +88,7 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
   } else if (const auto* const counts = message.as<ShimCounts>()) {
     terminal.note_counts(counts->clusters, counts->requests);
   } else if (const auto* const halt = message.as<ShimHalt>()) {
-    on_halt(instance, *halt);
+    halt->reason == halt_branch ? on_branch(instance) : on_halt(instance, *halt);
     respond(instance);
   } else if (const auto* const stuck = message.as<ShimStuck>()) {
     on_stuck(instance, *stuck, message.payload);
@@ -146,6 +146,22 @@ void Supervisor::on_halt(Instance& instance, const ShimHalt& halt) {
     if (is_gdb(command)) return stop_in_debugger(halt.real_pid);
     run_debugger(command, instance.service_name, halt.real_pid, instance.program, library);
   }
+}
+
+void Supervisor::on_branch(Instance& instance) {
+  Terminal& terminal = *instance.service->spec.terminal;
+  std::optional<Channel> frozen =
+      terminal.wants_branches() && !branch_tree_ ? instance.channel.freeze() : std::nullopt;
+  if (!frozen) return;
+  branch_tree_ = std::make_shared<FrozenTree>(
+      *std::move(frozen), processes(),
+      [snapshot = instance.snapshot, pid = instance.pid] { snapshot->tree()->reap(pid); });
+  HeldFiles held;
+  held.add(branch_tree_->processes());
+  branch_files_ = SavedFiles::save_in_place(snapshots_.workspace(), folder_.path(), held);
+  const bool goes_on = !branch_files_ || terminal.branch([this] { branch_files_->restore(folder_.path()); });
+  go_on_as_fork(instance, branch_tree_);
+  if (!goes_on) end(instance, "the end of its branches");
 }
 
 // After SIGINT, most test runners say which test was running.

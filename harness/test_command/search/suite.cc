@@ -107,7 +107,7 @@ void Suite::remove_files() const {
   std::filesystem::remove_all(own_folder(), ignored);
 }
 
-AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan) const {
+AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan, Trunk* trunk) const {
   TestRun run = run_;
   run.seed = seed;
   run.folder = own_folder();
@@ -118,9 +118,17 @@ AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan pla
     for (const TestProgram& program : test.simulation->programs)
       plan.choice.programs[program.key] = program.framework;
   }
-  remove_files();
+  plan.has_branches = trunk != nullptr && !needs_build_tool_;
+  if (plan.has_branches) run.folder += "-trunk";
+  std::error_code ignored;
+  for (const std::filesystem::path& file :
+       std::vector<std::filesystem::path>(std::filesystem::directory_iterator(run.folder, ignored), {})) {
+    if (file != run.output_file() || !plan.has_branches || !trunk->is_waiting())
+      std::filesystem::remove_all(file, ignored);
+  }
   plan.save(run.folder);
-  const int exit_code = run_apart(run, test.simulation->start);
+  const Start& start = test.simulation->start;
+  const int exit_code = plan.has_branches ? trunk->run_branch(run, start) : run_apart(run, start);
   AloneRun out;
   out.output = end_of_output(run);
   RunFacts facts = RunFacts::sum_in(run.folder);

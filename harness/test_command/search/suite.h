@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "harness/test_command/run_apart.h"
 #include "harness/test_command/watched_run.h"
 
 namespace wt::harness::launch {
@@ -41,7 +42,7 @@ class Suite {
   bool needs_build_tool() const { return needs_build_tool_; }
 
   // The files of the run stay until this process starts another or calls remove_files().
-  AloneRun run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan) const;
+  AloneRun run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan, Trunk* trunk = nullptr) const;
   void remove_files() const;
 
  private:

@@ -29,16 +29,17 @@ void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue
   }
 }
 
-AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& faults,
-                              std::uint64_t seed) const {
+AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& faults, std::uint64_t seed,
+                              Trunk* trunk) const {
   RunPlan plan;
-  plan.clusters = json::serialize(json::object{
-      {"cluster", target.part.cluster}, {"window", target.part.window}, {"faults", faults::to_json(faults)}});
+  plan.clusters =
+      json::serialize(json::object{{"cluster", target.part.cluster}, {"window", target.part.window}});
+  plan.faults = json::serialize(faults::to_json(faults));
   // A client may wait for its longest timeout after each fault.
   plan.limit_ns =
       2 * target.duration_ns +
       from_ms(faults::kOutage_ms + faults::kWriteOutage_ms * std::max<std::int64_t>(1, std::ssize(faults)));
-  return suite_.run_alone(*target.test, seed, plan);
+  return suite_.run_alone(*target.test, seed, plan, trunk);
 }
 
 // The jobs share what these runs have shown, so each test pays for them once.
@@ -58,7 +59,7 @@ std::optional<std::uint64_t> TestRunner::seed_that_fails_alike(const Target& tar
   return std::nullopt;
 }
 
-search::Outcome TestRunner::outcome_of(const search::Job& job) const {
+search::Outcome TestRunner::outcome_of(const search::Job& job) {
   const std::vector<Fault>& faults = job.trial.faults;
   const std::size_t index = targets_by_stem_.at(faults.front().stem);
   const Target& target = targets_[index];
@@ -66,7 +67,8 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) const {
   if (std::ranges::any_of(faults, [&](const Fault& one) { return targets_by_stem_.at(one.stem) != index; }))
     return {.verdict = {VerdictKind::unexplained, test.name, job.trial.name(), "",
                         "the faults belonged to different tests or parts"}};
-  const AloneRun run = run_with(target, faults, run_.seed);
+  if (!job.is_thorough && std::exchange(target_of_trunk_, index) != index) trunk_.end();
+  const AloneRun run = run_with(target, faults, run_.seed, job.is_thorough ? nullptr : &trunk_);
   ClusterRun cluster(run.files, target.part.cluster);
   search::Trial fired;
   for (const auto& fault : cluster.fired) fired.faults.push_back(faults.at(fault.first));

@@ -13,7 +13,8 @@ class TestRunner final : public search::Runner {
 
   void add(const SuiteTest& test, TestFaults faults, search::Catalogue& catalogue);
 
-  Isolation isolation() const override { return Isolation::process_for_each_run; }
+  Isolation isolation() const override { return Isolation::process_for_each_job; }
+  void release() override { trunk_.end(); }
   search::Outcome perform(const search::Job& job) override;
   std::vector<search::Trial> draw_trials(const std::vector<search::Outcome>& so_far) override;
 
@@ -23,8 +24,9 @@ class TestRunner final : public search::Runner {
     TestPart part;
     DurationNs duration_ns;
   };
-  AloneRun run_with(const Target& target, const std::vector<faults::Fault>& faults, std::uint64_t seed) const;
-  search::Outcome outcome_of(const search::Job& job) const;
+  AloneRun run_with(const Target& target, const std::vector<faults::Fault>& faults, std::uint64_t seed,
+                    Trunk* trunk = nullptr) const;
+  search::Outcome outcome_of(const search::Job& job);
   std::optional<std::uint64_t> seed_that_fails_alike(const Target& target, const std::string& cause) const;
 
   const Suite& suite_;
@@ -32,6 +34,8 @@ class TestRunner final : public search::Runner {
   const search::Settings& settings_;
   std::vector<Target> targets_;
   std::map<std::string, std::size_t> targets_by_stem_;
+  Trunk trunk_;
+  std::size_t target_of_trunk_ = 0;
   std::set<std::string> drawn_;
   std::uint64_t rounds_ = 0;
 };

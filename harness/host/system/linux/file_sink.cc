@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "harness/host/system/own_descriptors.h"
+#include "harness/host/system/test_run.h"
 
 namespace wt::harness {
 namespace {
@@ -46,6 +47,8 @@ int FileSink::map_next() {
   unmap();
   offset_bytes_ += std::exchange(used_bytes_, 0);
   std::uint64_t room_bytes = room_behind(offset_bytes_);
+  // Each run of a search restores the whole file.
+  if (is_in_test_run() && offset_bytes_ == 0) room_bytes = std::min(room_bytes, 4 * kPage_bytes);
   if (room_bytes == 0) return EFBIG;
   const auto offset = static_cast<off_t>(offset_bytes_);
   int error = ::posix_fallocate(descriptor_, offset, static_cast<off_t>(room_bytes));

@@ -1,0 +1,210 @@
+"""`wavetank test --faults`"""
+import json
+import re
+import signal
+import subprocess
+import sys
+import textwrap
+import unittest
+
+import endings
+from inside import DATE, HERE, PROGRAM, Inside, python_with_pytest
+
+SERVE = [PROGRAM, "serve", "--port=9092", "--brokers=1"]
+LOST = "lose response to Metadata"
+
+
+class Search(Inside):
+    def search(self, command, *options, code):
+        done = self.outside(PROGRAM, "test", "--faults", "--json", *options, "--", *command, code=code)
+        self.said = done.stderr
+        return json.loads(done.stdout or "null")
+
+    def repeat_line(self, words):
+        return ["bash", "-c", re.search(f"Repeat: +(.*{re.escape(words)}.*)", self.said)[1]]
+
+
+class Command(Search):
+    def script(self, code, *options):
+        self.write({"shop.py": endings.ASK_IN_PYTHON + textwrap.dedent(code)})
+        return [*SERVE, *options, "--", sys.executable, "-BS", "shop.py"]
+
+    def test_finding_has_its_output_rule_recording_and_repeat_line(self):
+        command = self.script("ask(); ask(); assert ask(), 'no' + ' metadata'")
+        [finding] = self.search(command, code=1)["findings"]
+        self.assertEqual((finding["fault"], finding["output"][-1]), (f"{LOST} #3", "AssertionError: no metadata"))
+        self.outside(PROGRAM, "replay", finding["recording"])
+        self.outside(*self.repeat_line("#3"), code=1)
+        self.inside(self.script(f"control('add_rule', **{finding['rules'][0]}); ask(); ask(); assert ask()"), code=1)
+
+    def test_pass_says_what_it_covers_and_leaves_no_file(self):
+        self.search(self.script("assert ask() or ask() or ask(); open('state', 'x')"), code=0)
+        self.assertRegex(self.said, "(?s)1 of 1 test searched.*3 faults fired in 2 runs.*Nothing killed.*explore")
+        self.assertEqual([*self.folder.glob("state"), *self.folder.glob("tmp/*")], [])
+
+    def test_list_of_survived_faults_shrinks(self):
+        [finding] = self.search(self.script("control('any_faults'); assert ask() or ask()"), code=1)["findings"]
+        self.assertEqual(finding["fault"], f"{LOST} #1 + {LOST} #1")
+
+    def test_only_the_marked_stretch_has_faults_also_after_a_reset(self):
+        command = self.script("""
+            assert ask(); control('any_faults'); ask(); control('reset'); ask(); assert ask()
+            control('end_faults'); assert ask()""")
+        self.inside(command)
+        runs = {run["fault"]: run["verdict"] for run in self.search(command, code=1)["runs"] if not run["further"]}
+        self.assertEqual(runs, {f"{LOST} in part 1 #1": "passed", f"{LOST} in part 2 #1": "passed",
+                                f"{LOST} in part 2 #2": "test-fails"})
+        self.search(command, f"--only={LOST} in part 2 #3", code=11)
+
+    def test_branches_share_no_files(self):
+        self.search(self.script("""
+            import tempfile
+            files = [tempfile.TemporaryFile(buffering=0), open('log', 'wb+', buffering=0)]
+            os.mkdir('old'); os.symlink('log', 'link')
+            for file in files: file.write(b'a')
+            ask(); ask()
+            for file in files: assert file.write(b'b') and file.seek(0) == 0 and file.read() == b'ab' and file.write(b'c')
+            os.rmdir('old'); os.mkdir('new'); os.remove('link'); os.rename('log', 'new/log')
+        """), "--jobs=1", code=0)
+
+    def test_nothing_judged_is_no_pass(self):
+        for code, options, text in (("", [], "No fault fired"), ("ask()", ["--clock=frozen"], "frozen clock"),
+                                    ("ask(); control('any_faults')", [], "no client sends a request after")):
+            self.search(self.script(code, *options), code=11)
+            self.assertIn(text, self.said)
+        self.search(self.script("ask(); assert 0, 'oh' * 2"), code=4)
+        self.assertIn("ohoh", self.said)
+
+    def test_flaky_test_is_no_finding_and_no_pass(self):
+        self.search(self.script("assert ask()\n" + endings.projects.PYTHON["test_nap.py"] + "test_nap()"), code=11)
+        self.assertIn("without faults under seed 2", self.said)
+
+    def test_own_recording_and_the_replicated_log(self):
+        self.search(self.script("assert ask()", "--record=run.wtj", "--log-kind=replicated"), code=1)
+
+    def test_known_findings_and_shards(self):
+        command = self.script("ask(); assert ask()")
+        self.write({"known.json": json.dumps(self.search(command, code=1))})
+        self.search(command, "--known=known.json", code=0)
+        self.write({f"{n}.json": json.dumps(self.search(command, f"--shard={n}/2", code=None)) for n in (0, 1)})
+        self.assertIn(f"--faults --only '{LOST} #2' -- ",
+                      self.outside(PROGRAM, "explore", "--merge", "0.json", "1.json", code=1).stdout)
+        self.search(self.script("assert ask(); assert ask()"), "--known=known.json", code=1)
+
+    def test_mistakes_are_named(self):
+        for option, text in (("--only=lose", f"looks like '{LOST} #1'"), ("--without=lose", "leaves no fault"),
+                             ("--without=tea", "no fault begins with"), ("--seeds=2", "excludes"),
+                             ("--known=none", "no such file"), ("--shard=2/2", "not a shard")):
+            self.search(self.script("ask()"), option, code=2)
+            self.assertIn(text, self.said)
+        self.assertIn("requires --faults", self.inside(["true"], "--only=tea", code=2).stderr)
+
+    def test_interrupt_reports_what_was_found(self):
+        command = self.script("assert ask()\nif not ask():\n    while True: pass")
+        with subprocess.Popen([PROGRAM, "test", DATE, "--faults", "--jobs=1", "--", *command], cwd=self.folder, text=True,
+                              env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as search:
+            next(line for line in search.stdout if line.startswith("seen"))
+            search.send_signal(signal.SIGINT)
+            self.assertRegex(search.stdout.read(), f"(?s)Fault: +{LOST} #1.*1 left untried")
+        self.assertEqual(search.returncode, 130)
+
+
+class Frameworks(Search):
+    def check_endings(self, *command, rule):
+        result = self.search([*SERVE, "--", *command], code=6)
+        verdicts = {re.search("[a-z]+$", run["topic"])[0]: run["verdict"] for run in result["runs"]}
+        self.assertEqual(verdicts, {"asserts": "test-fails", "throws": "surfaced", "crashes": "test-fails",
+                                    "hangs": "stuck", "retries": "passed"}, self.said)
+        for pattern in (r"asserts fails at \S+:\d+: [^|]*?no\s+metadata", "crashes crashes", r"broken fails",
+                        "5 of 7 tests searched", "sent no request.*quiet", f"Rule: +{re.escape(rule)}", "3 findings"):
+            self.assertRegex(self.said, pattern)
+        self.assertIn("1 fault: 0 passed", self.outside(*self.repeat_line("asserts: "), code=1).stdout)
+
+    def test_pytest(self):
+        self.write(endings.PYTHON)
+        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        command = [python_with_pytest(), "-m", "pytest", "-x"]
+        self.check_endings(*command, rule="wavetank.on(")
+        for option, code in (("--seed=1", 4), ("--without=*broken", 0)):
+            self.search([*SERVE, "--", *command, "-k", "retries or broken"], option, code=code)
+
+    def test_google_test_below_ctest(self):
+        self.write(endings.GOOGLE_TEST)
+        self.outside("c++", "-s", "shop.cc", "-o", "shop", "-lgtest_main", "-lgtest")
+        self.check_endings("ctest", rule="tank.on(")
+
+    def test_catch2(self):
+        self.write(endings.CATCH2)
+        self.outside("sh", "-c", "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
+        self.check_endings("./shop", "-r", "compact", "[till],[shop]", rule="tank.on(")
+
+    def test_go(self):
+        self.write(endings.GO)
+        self.check_endings("go", "test", "-vet=off", "-cover", "./...", rule="tank.On(")
+
+    def test_go_below_make(self):
+        self.write(endings.GO)
+        self.outside("go", "test", "-vet=off", "-run=quiet")
+        self.search([*SERVE, "--", "make"], "--only=Test_throws", code=11)
+        self.assertIn("Test_throws skips", self.said)
+
+    def test_node(self):
+        self.write(endings.NODE)
+        self.check_endings("node", "--test", "--test-reporter", "spec", rule="await tank.on(")
+
+    def test_maven(self):
+        self.write(endings.JAVA)
+        self.check_endings("mvn", "-B", "test", rule="tank.on(")
+
+    def test_gradle(self):
+        self.write(endings.JAVA)
+        self.outside("mvn", "-B", "-q", "test", "-Dtest=*#quiet")  # That fills the repository which Gradle reads.
+        self.environment["GRADLE_USER_HOME"] = str(self.folder / "home")
+        self.addCleanup(self.outside, "gradle", "--stop")
+        self.check_endings("gradle", "--offline", "test", rule="tank.on(")
+
+
+class Pairs(Search):
+    def setUp(self):
+        super().setUp()
+        self.source = (HERE / "pairs.py").read_text()
+        self.write({"test_pairs.py": self.source})
+        self.environment.update(PYTHONPATH=str(HERE.parents[1] / "packages/python"), PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
+        self.pytest = [python_with_pytest(), "-Bm", "pytest", "-p", "wavetank.pytest_plugin"]
+
+    def test_each_bug_shrinks_to_one_rule_that_fails_when_pasted(self):
+        findings = self.search([*self.pytest, "-k", "bug"], code=1)["findings"]
+        self.assertEqual(len({one["topic"] for one in findings if len(one["rules"]) == 1}), 5)
+        for test, rule in re.findall(r"--only '(\S+): .*\n +Rule: +(.*)\n(?! +Rule)", self.said):
+            self.write({"test_pairs.py": self.source.replace("wavetank.any_faults()", rule)})
+            self.assertIn("AssertionError", self.inside([*self.pytest, test], code=1).stdout)
+
+    def test_twins_pass(self):
+        self.search([*self.pytest, "-k", "twin"], code=0)
+
+    def test_unchanged_test_is_excused_only_as_documented(self):
+        self.write({"test_pairs.py": textwrap.dedent("""
+            from confluent_kafka import Consumer, Producer, TopicPartition
+            def test_once(wavetank):
+                shop = Producer(wavetank.client_config())
+                shop.produce("orders", "tea")
+                shop.flush()
+                assert len(wavetank.records("orders")) == 1
+            def test_marked(wavetank):
+                wavetank.any_faults()
+                test_once(wavetank)
+            def test_watermarks(wavetank):
+                wavetank.create_topic("orders")
+                wavetank.write("orders", "tea")
+                audit = Consumer(wavetank.client_config(group="audit"))
+                assert audit.get_watermark_offsets(TopicPartition("orders", 0), 9) == (0, 1)
+        """)})
+        faults = ["refuse Produce", "lose response to Produce", "retriable error to ListOffsets"]
+        runs = self.search(self.pytest, *(f"--only={fault}" for fault in faults), code=1)["runs"]
+        self.assertEqual([run["verdict"] for run in runs],
+                         ["allowed", "test-fails", "redelivered", "test-fails", "not-judged"])
+        self.assertIn("high watermark as the low one", runs[-1]["known_defect"])
+
+
+if __name__ == "__main__":
+    unittest.main()
