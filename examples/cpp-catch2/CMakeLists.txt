@@ -25,6 +25,7 @@ find_package(Catch2 REQUIRED)
 add_executable(shop_test shop_test.cc)
 target_link_libraries(shop_test PRIVATE clients wavetank::wavetank Catch2::Catch2WithMain)
 add_test(NAME shop COMMAND wavetank::program test -- $<TARGET_FILE:shop_test>)
+add_test(NAME faults COMMAND wavetank::program test --faults -- $<TARGET_FILE:shop_test> "A sale*")
 
 find_package(rapidcheck REQUIRED)
 find_path(BOOST_HEADERS boost/asio.hpp REQUIRED)

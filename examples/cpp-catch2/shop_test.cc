@@ -74,3 +74,17 @@ TEST_CASE("A Pulsar zombie is fenced, and Kafka never shows its price") {
   client.close();
 }
 // end of sample
+
+TEST_CASE("A sale is stored once") {
+  wavetank::Cluster tank;
+  tank.create_topic("orders");
+  tank.create_topic("payments");
+  Shop shop(tank.client_config());
+
+  tank.any_faults();  // `wavetank test --faults` tries each from here on.
+  shop.order("tea");  // An exception ends a run with a note, and is no finding.
+  shop.pay("tea");
+
+  CHECK(tank.records("orders").size() == 1);
+  CHECK(tank.records("payments").size() == 1);
+}

@@ -31,3 +31,4 @@ target_link_libraries(shop_test PRIVATE clients wavetank::wavetank GTest::gtest_
 add_test(NAME shop COMMAND wavetank::program test -- $<TARGET_FILE:shop_test> --gtest_filter=ShopTest.*)
 # A campaign puts its processes into a simulation of its own.
 add_test(NAME checkout COMMAND shop_test --gtest_filter=Checkout.*)
+add_test(NAME faults COMMAND wavetank::program test --faults -- $<TARGET_FILE:shop_test> --gtest_filter=*.ASale*)

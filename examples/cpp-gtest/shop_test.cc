@@ -48,6 +48,17 @@ TEST_F(ShopTest, APulsarConsumerGetsAnOrderOnceKafkaHasCommittedIt) {
   EXPECT_EQ(warehouse.next_order(), "tea");
 }
 
+TEST_F(ShopTest, ASaleIsStoredOnce) {
+  Shop shop(tank.client_config());
+
+  tank.any_faults();  // `wavetank test --faults` tries each from here on.
+  shop.order("tea");  // An exception ends a run with a note, and is no finding.
+  shop.pay("tea");
+
+  EXPECT_EQ(tank.records("orders").size(), 1U);
+  EXPECT_EQ(tank.records("payments").size(), 1U);
+}
+
 // sample: process_property
 namespace sim = wavetank::sim;
 

@@ -95,3 +95,21 @@ func TestPulsarGetsAnOrderOnceKafkaHasCommittedIt(t *testing.T) {
 }
 
 // end of sample
+
+func TestASaleIsStoredOnce(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders", "payments"))
+	shop := open(t, tank)
+
+	tank.AnyFaults() // `wavetank test --faults` tries each from here on.
+	err := shop.Order(t.Context(), "tea")
+	if err == nil {
+		err = shop.Pay(t.Context(), "tea")
+	}
+	if err != nil {
+		t.Skip(err) // A fault may fail the sale, and t.Fatal would make that a finding.
+	}
+
+	if orders, payments := tank.Records("orders"), tank.Records("payments"); len(orders) != 1 || len(payments) != 1 {
+		t.Errorf("got %d orders and %d payments, want one of each", len(orders), len(payments))
+	}
+}

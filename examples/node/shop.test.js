@@ -68,3 +68,15 @@ test('Pulsar gets an order once it is committed', withWavetank(options, async ta
   assert.equal(await firstOrder(), 'tea');
 }));
 // end of sample
+
+test('a sale is stored once', withWavetank(options, async tank => {
+  const shop = new Shop(tank.clientConfig());
+
+  await tank.anyFaults();  // `wavetank test --faults` tries each from here on.
+  await shop.order('tea');  // An exception ends a run with a note, and is no finding.
+  await shop.pay('tea');
+  await shop.close();
+
+  assert.equal((await tank.records('orders')).length, 1);
+  assert.equal((await tank.records('payments')).length, 1);
+}));

@@ -1,3 +1,5 @@
+import contextlib
+
 import pulsar
 import pytest
 from confluent_kafka import KafkaException
@@ -53,3 +55,14 @@ def test_pulsar_gets_an_order_once_kafka_has_committed_it(wavetank, warehouse):
 
     assert warehouse.receive(30_000).data() == b"tea"
 # end of sample
+
+
+def test_no_order_lacks_its_payment(wavetank):
+    shop = Shop(wavetank.client_config())
+
+    wavetank.any_faults()  # `wavetank test --faults` tries each from here on.
+    with contextlib.suppress(KafkaException, TimeoutError):  # The sale may fail, but only as a whole.
+        shop.order("tea")
+        shop.pay("tea")
+
+    assert len(wavetank.records("orders")) == len(wavetank.records("payments"))

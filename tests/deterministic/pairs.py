@@ -79,12 +79,12 @@ class Leader(Writer):
 @both
 @pytest.mark.wavetank(topics=["ledger"])
 def test_fencing(wavetank, bug):
-    wavetank.any_faults()
     zombie = Leader(wavetank.client_config(), bug)
     zombie.prepare("stale")
     successor = Leader(wavetank.client_config(), bug)
     successor.prepare("fresh")
     assert successor.confirm()
+    wavetank.any_faults()
     assert not zombie.confirm()
     assert values(wavetank, "ledger") == ["fresh"]
 

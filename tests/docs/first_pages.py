@@ -1,4 +1,4 @@
-"""Pastes the samples of the README and of "Ways to test" into empty folders. examples.py runs them."""
+"""Pastes the samples of the README, "Ways to test" and "A test under faults" into empty folders. examples.py runs them."""
 import re
 import shutil
 
@@ -43,7 +43,7 @@ def follow_readme(place, is_whole):
 
 
 def follow_overview(place, _is_whole):
-    page = "docs/start/overview.md"
     prelude = python_with(place, *place.dist.glob(f"wavetank-{place.version}-*.whl"), "pytest", "confluent-kafka")
-    output = place.follow(page, place.empty("overview"), prelude, TMPDIR=place.empty("tmp"))
-    require_printed(page, (ROOT / page).read_text(), output)
+    for page in ("docs/start/overview.md", "docs/campaigns/tests.md"):
+        output = place.follow(page, place.empty("overview"), prelude, limit=900, TMPDIR=place.empty("tmp"))
+        require_printed(page, (ROOT / page).read_text(), output)

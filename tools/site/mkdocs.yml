@@ -69,6 +69,7 @@ nav:
       - Convert and shrink: replay/convert.md
       - Load and dump: replay/data.md
   - Fault campaigns:
+      - A test under faults: campaigns/tests.md
       - Catch2 with RapidCheck: campaigns/campaigns.md
       - Your own program: campaigns/processes.md
       - Fuzzing: campaigns/fuzzing.md
@@ -102,6 +103,7 @@ nav:
           - Configuration: reference/configuration.md
           - Fault rules: reference/rules.md
           - wavetank test: reference/test-command.md
+          - wavetank test --faults: reference/test-faults.md
           - Steps and clients of a scenario: reference/scenario-steps.md
           - Recordings and data files: reference/recording-files.md
           - The diagnosis: reference/diagnosis.md

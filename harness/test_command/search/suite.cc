@@ -64,7 +64,7 @@ Suite::Suite(const TestRun& run) : run_(run) {
   };
   if (is_complete && (exit_code == 0 || std::ranges::any_of(tests_, has_failed))) return;
   failure_ = absl::StrCat("The command fails without faults, with exit code ", exit_code, ".",
-                          search::quoted_lines("It last printed:", end_of_output(run), kLastLines));
+                          search::quoted_lines(" It last printed:", end_of_output(run), kLastLines));
 }
 
 void Suite::add_tests(Simulation& simulation) {
@@ -138,7 +138,7 @@ AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan pla
   const auto busiest =
       std::ranges::max_element(all, {}, [](const Simulation& one) { return one.end.requests; });
   if (busiest == all.end()) {
-    out.problem = "The run did not take place." + search::quoted_lines("It last printed:", out.output, 3);
+    out.problem = "The run did not take place." + search::quoted_lines(" It last printed:", out.output, 3);
     return out;
   }
   if (!busiest->end.hangs) out.problem = busiest->end.problem;

@@ -1,6 +1,7 @@
 """A plugin of pytest that reports each test to `wavetank test`, and runs one alone. PYTEST_DONT_REWRITE"""
 from __future__ import annotations
 
+import gc
 import json
 import os
 import traceback
@@ -42,6 +43,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None, A
     yield
     if _CHOSEN:
         items[:] = chosen
+        gc.freeze()  # Collecting the modules at the exit would take half the time of a short test.
     for item in items:
         _tell(name=item.nodeid, ending="absent", selector=[str(getattr(item, "path", None) or item.fspath), item.nodeid])
 
@@ -72,7 +74,7 @@ def _failure(item: pytest.Item, error: BaseException) -> dict[str, object]:
     own = [place for place in places if place[0] == str(item.reportinfo()[0])]
     file, line = (own or places or [("", 0)])[-1]
     return {"ending": "assertion" if assertion else "exception", "file": file, "line": line,
-            "text": "".join(traceback.format_exception_only(type(error), error))}
+            "text": "".join(traceback.format_exception_only(type(error), error)).partition("\n ")[0]}
 
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)

@@ -69,4 +69,15 @@ class ShopTest {
     assertEquals("tea", warehouse.nextOrder());
   }
   // end of sample
+
+  @Test
+  void aSaleIsStoredOnce() throws Exception {
+    tank.anyFaults();  // `wavetank test --faults` tries each from here on.
+    shop.sell("tea", () -> {});  // An exception ends a run with a note, and is no finding.
+    tank.endFaults();
+
+    assertEquals("tea", warehouse.nextOrder());
+    assertEquals(1, tank.records("orders").size());
+    assertEquals(1, tank.records("payments").size());
+  }
 }
