@@ -105,7 +105,8 @@ wt::harness::process::RunSettings RunImpl::settings() const {
               std::ranges::any_of(script_.trial.faults,
                                   [](const faults::Fault& one) { return one.outage_ns() > 0; }),
           script_.trial.deploy_delay_ns(),
-          !script_.held.empty()};
+          !script_.held.empty(),
+          script_.trial.has_flowing_input};
 }
 
 void RunImpl::use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline) {

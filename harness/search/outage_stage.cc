@@ -152,8 +152,9 @@ class OutagePlanner {
         state_.summary.unseen.emplace_back("The time was over before all faults of a recovery were listed.");
       return std::nullopt;
     }
-    return play_survey(player_, survey_script(std::move(trial), settings_, baseline_, ++state_.last_run),
-                       settings_);
+    Script script = survey_script(std::move(trial), settings_, baseline_, ++state_.last_run);
+    if (baseline_.late_topics.empty()) script.fault_times_ns = {process::kAfterAnyRun_ns};
+    return play_survey(player_, script, settings_);
   }
 
   // A batch job, or a service that forms windows by the time of arrival, has never asked for such input.

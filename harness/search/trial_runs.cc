@@ -74,6 +74,7 @@ Script VirtualRunner::script_for(const Job& job, bool holds_input) const {
         first_fault_time(holds_input ? baseline_->held->catalogue : baseline_->state.catalogue, job.trial);
     script.fault_times_ns.assign(times_ns.begin(), times_ns.lower_bound(first_ns));
     script.fault_times_ns.push_back(first_ns);
+    if (job.trial.has_flowing_input) script.fault_times_ns = {process::kAfterAnyRun_ns};
   }
   // Most services are back at work long before the longest backoff is over. Only the others need that wait.
   if (script.pace)

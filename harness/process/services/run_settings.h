@@ -73,6 +73,8 @@ struct RunSettings {
   std::optional<DurationNs> deploy_delay_ns{};
   // Such runs share only the start of their services with the others.
   bool holds_input = false;
+  // Such runs start their services at another time, and so share that start only with each other.
+  bool has_flowing_input = false;
 };
 
 }  // namespace wt::harness::process

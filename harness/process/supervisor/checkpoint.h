@@ -35,7 +35,8 @@ struct Checkpoint {
   std::uint64_t seed = 0;
   std::int32_t pid_series = 0;
   bool is_of_start = false;  // No service has asked for input yet.
-  bool holds_input = false;  // See RunSettings.
+  bool holds_input = false;  // See RunSettings for both.
+  bool has_flowing_input = false;
   std::vector<Member> members{};
   std::unique_ptr<const SavedFiles> files{};
 };

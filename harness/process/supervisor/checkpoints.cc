@@ -10,6 +10,7 @@ namespace wt::harness::process {
 namespace {
 
 constexpr std::size_t kMostCheckpoints = 20;
+constexpr std::size_t kSpareForStarts = 4;  // Flowing input comes last, when the others may have taken all.
 // A checkpoint must save this much real time over the one before it, and a twentieth of what that saves.
 constexpr std::chrono::milliseconds kLeastGain{10};
 constexpr int kGainDivisor = 20;
@@ -43,6 +44,7 @@ void Supervisor::choose_checkpoint() {
   if (settings_.fault_times_ns.empty()) return;
   for (const std::shared_ptr<const Checkpoint>& checkpoint : snapshots_.checkpoints()) {
     if (checkpoint->seed != seed_ || checkpoint->pid_series != settings_.pid_series ||
+        checkpoint->has_flowing_input != settings_.has_flowing_input ||
         (!checkpoint->is_of_start &&
          (shares_only_start(settings_, now()) || checkpoint->holds_input != settings_.holds_input)))
       continue;
@@ -117,7 +119,7 @@ bool Supervisor::is_checkpoint_due() const {
                              gains(kLeastGainAtStart, kGainDivisorAtStart) && is_before_input();
   if (!precedes_fault && !follows_start) return false;
   if (has_end_since_turn_ || has_changed_real_file_ || !remarks_.lasting_state.empty() ||
-      snapshots_.checkpoints().size() >= kMostCheckpoints)
+      snapshots_.checkpoints().size() >= kMostCheckpoints + (follows_start ? kSpareForStarts : 0))
     return false;
   const auto is_unknown = [](const Instance& one) {
     return is_replaceable(one) && (!one.transcript || !one.transcript->is_complete());
@@ -132,6 +134,7 @@ void Supervisor::before_turn() {
       std::make_shared<Checkpoint>(Checkpoint{turns_, last_turn_ns_, remarks_.trace, saved_real_time_, seed_,
                                               settings_.pid_series, is_before_input()});
   checkpoint->holds_input = settings_.holds_input;
+  checkpoint->has_flowing_input = settings_.has_flowing_input;
   HeldFiles held;
   bool is_whole = true;
   for (Instance& instance : instances_) {

@@ -113,6 +113,17 @@ class Shortcuts(Doubler):
                         code=0)
             self.assertEqual(reads(), 3)  # Each variant starts once.
 
+    def test_the_runs_with_flowing_input_share_a_slow_start(self):
+        service = slow_start("values", "doubler", "careful")
+        flowing = [line.removeprefix("fault").strip() for line in self.search(service, "--list", code=0).splitlines()
+                   if "flowing input: " in line and " + " not in line and "kill" not in line and "outage" not in line]
+        starts = []
+        for count in (2, 4):
+            with counted_reads(self.folder / "values") as reads:
+                self.assertEqual(len(self.runs(service, flowing[:count], "--jobs", "1")), count)
+                starts.append(reads())
+        self.assertEqual(starts[0], starts[1])
+
     def test_the_runs_that_repeat_a_failed_call_share_their_starts(self):
         with counted_reads(self.folder / "values") as reads:
             self.explore("--topic", "orders", "--jobs", "1", "--repeats", "0", "--test",
