@@ -62,6 +62,7 @@ CATCH2 = {"shop.cc": """#if __has_include(<catch2/catch_test_macros.hpp>)
 #include <catch2/catch.hpp>
 #endif
 #define CASE(name) TEST_CASE("A <shop>, [or \\"till\\"] + " #name, "[shop]")
+static const int greeting = puts("The shop opens.");
 #define FAILS FAIL""" + _CPP}
 
 GO = {"go.mod": "module shop\n", "Makefile": "check:\n\tgo test -vet=off ./...\n", "shop_test.go": """package shop
@@ -74,7 +75,7 @@ func ask() bool {
 }
 func Test_asserts(t *testing.T) { t.Run("inner", func(t *testing.T) {
   t.Log("asking")
-  if !ask() { t.Error("no metadata") }
+  if !ask() { time.Sleep(5 * time.Second); t.Error("no metadata") }
   t.Log("asked")
 }) }
 func Test_throws(t *testing.T) { if !ask() { t.Skip("--- FAIL: Test_throws") } }
@@ -118,6 +119,8 @@ class ShopTest {
   @Test void crashes() { if (!ask()) System.exit(0); }
   @Test void hangs() throws Exception { if (!ask()) for (;;) Thread.sleep(1000); }
   @Test void retries() { assertTrue(ask() || ask() || ask()); }
-  @Test void quiet() {}
+  @Test void quiet() throws Exception {
+    assertEquals(0, new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-version").start().waitFor());
+  }
   @Test void broken() { assertFalse(ask()); }
 }""".replace("METADATA", METADATA)}

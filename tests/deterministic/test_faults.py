@@ -56,6 +56,14 @@ class Command(Search):
                                 f"{LOST} in part 2 #2": "test-fails"})
         self.search(command, f"--only={LOST} in part 2 #3", code=11)
 
+    def test_lookup_of_an_administrative_request_is_spared(self):
+        command = self.script("""
+            assert ask()
+            with socket.create_connection(('127.0.0.1', 9092)) as link:
+                link.send(bytes([0,0,0,10, 0,16, 0,0, 0,0,0,1, 0,0])); link.recv(99)  # ListGroups
+            ask()""")
+        self.assertEqual(self.search(command, code=0)["runs"][0]["fault"], f"{LOST} #2")
+
     def test_branches_share_no_files(self):
         self.search(self.script("""
             import tempfile
@@ -127,6 +135,26 @@ class Frameworks(Search):
         self.check_endings(*command, rule="wavetank.on(")
         for option, code in (("--seed=1", 4), ("--without=*broken", 0)):
             self.search([*SERVE, "--", *command, "-k", "retries or broken"], option, code=code)
+
+    def test_shared_set_up_and_missing_results_are_judged(self):
+        self.write({"conftest.py": endings.ASK_IN_PYTHON + textwrap.dedent("""
+            import pytest
+            @pytest.fixture(scope="session")
+            def answers(): return ["tea"] if ask() else []
+        """), "test_a.py": textwrap.dedent("""
+            import pytest
+            class Odd(Exception): exceptions = 1
+            @pytest.mark.parametrize("number", [1, 2])
+            def test_first(answers, number):
+                if not answers: raise Odd
+        """), "test_b.py": "def test_later(answers): assert answers[0] == 'tea'"})
+        runs = self.search([*SERVE, "--", python_with_pytest(), "-m", "pytest"], "--without=*[2]", code=1)["runs"]
+        self.assertEqual([run["verdict"] for run in runs], ["surfaced", "test-fails"])
+
+    def test_error_that_go_reports_at_once_is_a_note(self):
+        self.write({name: text.replace("time.Sleep(5 * time.Second);", "") for name, text in endings.GO.items()})
+        self.search([*SERVE, "--", "go", "test", "-vet=off", "-run=asserts"], code=11)
+        self.assertIn("does not retry", self.said)
 
     def test_google_test_below_ctest(self):
         self.write(endings.GOOGLE_TEST)

@@ -65,7 +65,7 @@ Arguments listing_arguments(Framework framework, Arguments given, const std::str
     drop_catch2_reporting(given);
     if (framework == Framework::catch2_v2) given.emplace_back("--list-test-names-only");
     if (framework == Framework::catch2_v3)
-      given.insert(given.end(), {"--list-tests", "--verbosity", "quiet"});
+      given.insert(given.end(), {"--list-tests", "--verbosity", "quiet", "--out", report});
   }
   return given;
 }

@@ -5,7 +5,7 @@
 
 namespace wt::harness::launch {
 
-// Both take and return the arguments behind the program. Go, and Catch2 for its list, ignore `report` and
+// Both take and return the arguments behind the program. Go, and Catch2 2 for its list, ignore `report` and
 // print.
 std::vector<std::string> listing_arguments(Framework framework, std::vector<std::string> given,
                                            const std::string& report);

@@ -95,7 +95,7 @@ void compile_java_probe(const process::Program& java, const fs::path& jar) {
   std::ofstream(work + "/WavetankProbe.java") << kJavaProbe;
   std::ofstream(work + "/META-INF/services/org.junit.platform.launcher.TestExecutionListener")
       << "WavetankProbe\n";
-  std::ofstream(work + "/manifest") << "Premain-Class: WavetankProbe\n";
+  std::ofstream(work + "/manifest") << "Premain-Class: WavetankProbe$Agent\n";
   output_of_command({tools / "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none",
                      class_path.empty() ? *file : "--class-path=" + class_path, work + "/WavetankProbe.java"})
       .IgnoreError();
@@ -125,7 +125,7 @@ void Probes::adapt(process::Program& program, const std::string& name, const std
        fs::path(framework == Framework::go || !is_compiled(framework) ? folder : name).filename(), folder});
   if (!is_compiled(framework)) variables["WAVETANK_PROBE_REPORT"] = report;
   if (framework == Framework::pytest) return adapt_pytest(variables);
-  if (framework == Framework::junit) return adapt_junit(program);
+  if (framework == Framework::junit) return adapt_junit(program, variables);
   variables[kProbedVariable] = "1";
   if (framework == Framework::node) return adapt_node(program.arguments, report);
   variables.erase("GTEST_TOTAL_SHARDS");
@@ -137,12 +137,10 @@ void Probes::adapt(process::Program& program, const std::string& name, const std
 void Probes::adapt_compiled(process::Program& program, const std::string& name, Framework framework,
                             const std::string& report) const {
   const std::vector<std::string> given(program.arguments.begin() + 1, program.arguments.end());
-  const bool prints =
-      framework == Framework::go || (choice_.is_survey && framework != Framework::google_test);
   const bool counts = choice_.is_survey && framework == Framework::catch2_v2;
-  const std::string script =
-      absl::StrCat(R"("$@")", prints ? R"( >"$0")" : "", counts ? R"( || test -s "$0")" : "",
-                   R"(; code=$?; echo $code >"$0.status"; exit $code)");
+  const std::string script = absl::StrCat(R"("$@")", framework == Framework::go || counts ? R"( >"$0")" : "",
+                                          R"(; code=$?; echo $code >"$0.status"; )",
+                                          counts ? R"(test -s "$0" || )" : "", "exit $code");
   program.arguments = choice_.is_survey ? listing_arguments(framework, given, report)
                                         : running_arguments(framework, given, report, choice_.test);
   program.arguments.insert(program.arguments.begin(),
@@ -174,10 +172,11 @@ void Probes::adapt_node(std::vector<std::string>& arguments, const std::string& 
 }
 
 // An agent's jar joins the class path, where JUnit looks for listeners.
-void Probes::adapt_junit(process::Program& program) const {
+void Probes::adapt_junit(process::Program& program, process::Variables& variables) const {
   const fs::path jar = session_ / "probe.jar";
   if (!fs::exists(jar)) compile_java_probe(program, jar);
   if (!fs::exists(jar)) return;
+  variables[kProbedVariable] = "1";
   fs::copy_file(jar, folder_ / jar.filename(), fs::copy_options::skip_existing);
   if (choice_.test.empty()) {
     program.arguments.insert(program.arguments.begin() + 1, "-javaagent:" + kTestFolder + "/probe.jar");
@@ -192,8 +191,7 @@ bool read_probe(const fs::path& folder, std::size_t number, bool is_survey, Test
   int status = 0;
   if (!absl::SimpleAtoi(traffic::read_file(report + ".status"), &status)) status = -1;
   if (is_survey && is_compiled(program.framework)) {
-    read_test_list(traffic::read_file(report), program);
-    program.is_complete = status == 0;
+    read_test_list(traffic::read_file(report), status, program);
   } else {
     read_report(traffic::read_file(report), status, program);
   }

@@ -34,7 +34,7 @@ class Probes final : public process::ProgramAdapter {
                       const std::string& report) const;
   void adapt_pytest(process::Variables& variables) const;
   void adapt_node(std::vector<std::string>& arguments, const std::string& report) const;
-  void adapt_junit(process::Program& program) const;
+  void adapt_junit(process::Program& program, process::Variables& variables) const;
 
   const TestChoice choice_;
   const std::filesystem::path folder_;

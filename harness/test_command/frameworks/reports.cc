@@ -79,7 +79,10 @@ TestEnding ending_in_catch2(const std::string& test) {
   static const RE2 kExpansion(R"(\s*</Original>\s*<Expanded>\s*)");
   static const RE2 kTag(R"(\s*<[^>]*>\s*)");
   if (absl::StrContains(test, R"(<OverallResult success="true")"))
-    return {absl::StrContains(test, "<Skip") ? How::skipped : How::passed};
+    return {absl::StrContains(test, "<Skip") &&
+                    !RE2::PartialMatch(test, R"re(<OverallResults [^>]*skipped="false")re")
+                ? How::skipped
+                : How::passed};
   TestEnding ending{How::assertion};
   std::string element;
   if (!RE2::PartialMatch(test, kFailure, &element, &ending.file, &ending.line, &ending.text))
@@ -182,7 +185,7 @@ void read_report(const std::string& report, int status, TestProgram& program) {
                         (program.framework == Framework::catch2_v3 && status == kAllSkippedInCatch2);
 }
 
-void read_test_list(const std::string& list, TestProgram& program) {
+void read_test_list(const std::string& list, int status, TestProgram& program) {
   static const RE2 kGoTest(R"((Test|Example|Fuzz)[\pL\pN_]*)");
   if (program.framework == Framework::google_test) read_google_test_report(as_utf8(list), program);
   for (std::string name : report_lines(program.framework == Framework::google_test ? "" : list)) {
@@ -191,6 +194,13 @@ void read_test_list(const std::string& list, TestProgram& program) {
       program.tests.push_back({name});
   }
   for (ReportedTest& test : program.tests) test.ending = {};
+  program.is_complete = status == 0;
+  if (program.framework != Framework::catch2_v2 || status < 0 || status > std::ssize(program.tests)) return;
+  // The exit code counts the names, before which the program may have printed other lines.
+  constexpr int kLargestExitCode = 255;
+  program.is_complete = true;
+  if (std::ssize(program.tests) < kLargestExitCode)
+    program.tests.erase(program.tests.begin(), program.tests.end() - status);
 }
 
 std::vector<std::string> source_lines(const std::string& folder, const std::string& file) {

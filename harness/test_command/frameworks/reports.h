@@ -47,7 +47,7 @@ struct TestProgram {
 
 // `status` is the exit code of a compiled program, or -1 if that has not ended.
 void read_report(const std::string& report, int status, TestProgram& program);
-void read_test_list(const std::string& list, TestProgram& program);
+void read_test_list(const std::string& list, int status, TestProgram& program);
 
 // Returns the lines of a source file without their indentation, or none.
 std::vector<std::string> source_lines(const std::string& folder, const std::string& file);

@@ -1,10 +1,13 @@
 #include "harness/test_command/search/cluster_run.h"
 
+#include <re2/re2.h>
+
 #include <fstream>
 #include <tuple>
 
 #include "harness/check/traffic/history_reader.h"
 #include "harness/check/traffic/taps.h"
+#include "harness/process/faults/table.h"
 #include "harness/search/run_folder.h"
 
 namespace wt::harness::launch {
@@ -55,6 +58,37 @@ std::int64_t ClusterRun::legal_copies() const {
       ++copies;
   }
   return copies;
+}
+
+// A member's polls go on beside whatever else its process does.
+std::set<std::size_t> ClusterRun::administrative_lookups() const {
+  static const RE2 kAdministrative(
+      R"((Create|Delete|Describe|Alter|Incremental|Elect|List)\w+|\w+(Describe|Delete))");
+  std::set<std::size_t> lookups;
+  std::set<std::string> administering;
+  for (std::size_t at = history.requests.size(); at-- > 0;) {
+    const ClientRequest& request = history.requests[at];
+    const faults::RequestRow* const row = faults::find_request(request.api);
+    if (row == nullptr) {
+      if (RE2::FullMatch(request.api, kAdministrative)) administering.insert(request.client_id);
+    } else if (row->role == faults::Role::lookup) {
+      if (administering.contains(request.client_id)) lookups.insert(at);
+    } else if (row->role != faults::Role::heartbeat && request.api != "Fetch") {
+      administering.erase(request.client_id);
+    }
+  }
+  return lookups;
+}
+
+bool ClusterRun::has_given_up() const {
+  const std::set<std::size_t> administrative = administrative_lookups();
+  std::set<std::pair<std::string, std::string>> unrepeated;
+  for (std::size_t at = 0; at < history.requests.size(); ++at) {
+    const ClientRequest& request = history.requests[at];
+    if (!administrative.contains(at)) unrepeated.erase({request.client_id, request.api});
+    if (request.hit) unrepeated.emplace(request.client_id, request.api);
+  }
+  return !unrepeated.empty();
 }
 
 }  // namespace wt::harness::launch

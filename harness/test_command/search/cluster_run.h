@@ -25,6 +25,10 @@ struct ClusterRun {
   // Counts what at-least-once delivery permits: the records that a client without idempotence has stored
   // again, and the messages that Pulsar has delivered again on a new connection.
   std::int64_t legal_copies() const;
+  // Returns the indexes of the lookups with which a client prepares an administrative request.
+  std::set<std::size_t> administrative_lookups() const;
+  // Whether a client has never sent a struck request's API again.
+  bool has_given_up() const;
 };
 
 }  // namespace wt::harness::launch

@@ -91,7 +91,8 @@ std::vector<const SuiteTest*> FaultSearch::choose_tests() {
   std::vector<const SuiteTest*> chosen;
   for (const SuiteTest& test : suite_.tests()) {
     const auto leaves_out = [&test](const std::string& pattern) {
-      return !test.name.empty() && (pattern == test.name || matches_glob(pattern, test.name));
+      return !test.name.empty() &&
+             matches_glob(absl::StrReplaceAll(pattern, {{"[", "[[]"}, {"\\", "?"}}), test.name);
     };
     std::erase_if(settings_.without, leaves_out);
     if (names_tests &&

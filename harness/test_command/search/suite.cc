@@ -31,6 +31,10 @@ TestEnding ending_of(const SuiteTest& test, const Simulation& simulation, int ex
   for (const TestProgram& program : simulation.programs) {
     is_complete = is_complete && program.is_complete;
     for (const ReportedTest& one : program.tests) {
+      // Catch2 takes a star in a name for any text.
+      if (is_compiled(program.framework) && one.name != test.reported->name &&
+          test.reported->name.find('*') != std::string::npos)
+        continue;
       if (one.ending.has_failed()) return one.ending;
       ending.how = std::max(ending.how, one.ending.how);
     }

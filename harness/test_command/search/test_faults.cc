@@ -25,12 +25,15 @@ using Requests = std::map<std::string, std::vector<std::size_t>>;
 // A test mostly begins by feeding input and ends by reading output. The work between them shows in the first
 // write to each topic, and in the first Fetch that brings records.
 std::set<std::uint64_t> chosen_passes(const History& history, const std::vector<std::size_t>& requests,
-                                      bool is_marked) {
+                                      const std::set<std::size_t>& spared, bool is_marked) {
   constexpr std::uint64_t kMaxPasses = 6;
   const bool changes_state = faults::changes_state(history.requests[requests.front()].api);
   std::set<std::size_t> delivering;
   for (const Delivery& delivery : history.deliveries) delivering.insert(delivery.request);
-  std::set<std::uint64_t> passes = {1, requests.size()};
+  std::set<std::uint64_t> passes;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    if (!spared.contains(requests[i])) passes = {passes.empty() ? i + 1 : *passes.begin(), i + 1};
+  }
   std::set<std::vector<std::string>> topics;
   for (std::size_t i = 0; i < requests.size() && passes.size() < kMaxPasses; ++i) {
     if ((changes_state || delivering.contains(requests[i])) &&
@@ -44,7 +47,8 @@ std::set<std::uint64_t> chosen_passes(const History& history, const std::vector<
 }
 
 // The rules have no filter for a name, because tests often draw the names of their topics and groups.
-std::vector<Fault> faults_at(const History& history, const Requests& requests, bool is_marked) {
+std::vector<Fault> faults_at(const History& history, const Requests& requests,
+                             const std::set<std::size_t>& spared, bool is_marked) {
   faults::Passes passes;
   for (const auto& [api, all] : requests)
     passes[faults::counter_name(*faults::find_request(api))] = all.size();
@@ -58,7 +62,7 @@ std::vector<Fault> faults_at(const History& history, const Requests& requests, b
     // An ACK mostly has no response.
     if (kind.site.api == "ACK") kind = faults::request_fault(kind.kind, kind.site);
     const std::vector<std::size_t>& all = requests.at(kind.site.api);
-    for (const std::uint64_t pass : chosen_passes(history, all, is_marked)) {
+    for (const std::uint64_t pass : chosen_passes(history, all, spared, is_marked)) {
       Fault& fault = found.emplace_back(kind.at(pass));
       const auto software = history.software.find(history.requests[all[pass - 1]].connection);
       if (fault.kind == Kind::refused && software != history.software.end() &&
@@ -69,8 +73,10 @@ std::vector<Fault> faults_at(const History& history, const Requests& requests, b
   return found;
 }
 
-void add_parts(const ClusterRun& run, std::size_t cluster, std::vector<TestPart>& parts) {
+void add_parts(const ClusterRun& run, std::size_t cluster, DurationNs duration_ns,
+               std::vector<TestPart>& parts) {
   const std::int64_t legal_copies = run.legal_copies();
+  const std::set<std::size_t> spared = run.administrative_lookups();
   for (std::size_t i = 0; i < run.windows.size(); ++i) {
     const auto& [window, first] = run.windows[i];
     if (!window.is_open) continue;
@@ -80,8 +86,8 @@ void add_parts(const ClusterRun& run, std::size_t cluster, std::vector<TestPart>
       if (const std::string& api = run.history.requests[at].api; faults::find_request(api) != nullptr)
         requests[api].push_back(at);
     }
-    parts.push_back({cluster, window.number, window.is_marked, legal_copies,
-                     faults_at(run.history, requests, window.is_marked)});
+    parts.push_back({cluster, window.number, window.is_marked, legal_copies, duration_ns,
+                     faults_at(run.history, requests, spared, window.is_marked)});
   }
 }
 
@@ -89,7 +95,6 @@ void add_parts(const ClusterRun& run, std::size_t cluster, std::vector<TestPart>
 
 TestFaults TestFaults::of(const SuiteTest& test, const AloneRun& run) {
   TestFaults out;
-  out.duration_ns = run.duration_ns;
   out.warnings = {run.warnings.begin(), run.warnings.end()};
   out.failure = failure_alone(test, run);
   out.is_skipped = out.failure.empty() && run.ending.how != How::passed;
@@ -100,7 +105,7 @@ TestFaults TestFaults::of(const SuiteTest& test, const AloneRun& run) {
     if (cluster.obstacle.empty()) cluster.replay();
     if (const std::string why = cluster.obstacle + cluster.history.problem; !why.empty())
       out.obstacles.push_back(why);
-    add_parts(cluster, number, parts);
+    add_parts(cluster, number, run.duration_ns, parts);
   }
   // What precedes any_faults() only sets the test up.
   const bool is_marked = std::ranges::any_of(parts, &TestPart::is_marked);
@@ -126,21 +131,26 @@ json::value TestFaults::to_json() const {
                                   {"window", part.window},
                                   {"is_marked", part.is_marked},
                                   {"legal_copies", part.legal_copies},
+                                  {"duration_ns", part.duration_ns},
                                   {"faults", faults::to_json(part.faults)}});
-  return json::object{{"failure", as_utf8(failure)},      {"is_skipped", is_skipped},
-                      {"duration_ns", duration_ns},       {"parts", all},
-                      {"obstacles", to_array(obstacles)}, {"warnings", to_array(warnings)}};
+  return json::object{{"failure", as_utf8(failure)},
+                      {"is_skipped", is_skipped},
+                      {"parts", all},
+                      {"obstacles", to_array(obstacles)},
+                      {"warnings", to_array(warnings)}};
 }
 
 TestFaults TestFaults::from_json(const json::value& value) {
-  TestFaults out{text_at(value, "failure"),       flag_at(value, "is_skipped"),
-                 number_at(value, "duration_ns"), {},
-                 texts_at(value, "obstacles"),    texts_at(value, "warnings")};
+  TestFaults out{text_at(value, "failure"),
+                 flag_at(value, "is_skipped"),
+                 {},
+                 texts_at(value, "obstacles"),
+                 texts_at(value, "warnings")};
   if (!value.is_object()) out.failure = "The process of a run has died.";
   for (const json::value& part : items(member(value, "parts")))
     out.parts.push_back({number_at<std::size_t>(part, "cluster"), number_at<std::size_t>(part, "window"),
                          flag_at(part, "is_marked"), number_at(part, "legal_copies"),
-                         faults::faults_from_json(member(part, "faults"))});
+                         number_at(part, "duration_ns"), faults::faults_from_json(member(part, "faults"))});
   return out;
 }
 

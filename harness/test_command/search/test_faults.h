@@ -13,13 +13,13 @@ struct TestPart {
   std::size_t window = 0;
   bool is_marked = false;
   std::int64_t legal_copies = 0;  // See ClusterRun.
+  DurationNs duration_ns = 0;     // of the whole test
   std::vector<faults::Fault> faults{};
 };
 
 struct TestFaults {
   std::string failure;  // How the test fails without faults.
   bool is_skipped = false;
-  DurationNs duration_ns = 0;
   std::vector<TestPart> parts;
   std::vector<std::string> obstacles;  // Why some of its requests get no faults.
   std::vector<std::string> warnings;

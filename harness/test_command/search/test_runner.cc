@@ -25,7 +25,7 @@ void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue
       if (targets_by_stem_.emplace(fault.stem, targets_.size()).second && !settings_.only.empty())
         catalogue.steps.push_back({fault});
     }
-    targets_.push_back({&test, std::move(part), faults.duration_ns});
+    targets_.push_back({&test, std::move(part)});
   }
 }
 
@@ -37,7 +37,7 @@ AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& fa
   plan.faults = json::serialize(faults::to_json(faults));
   // A client may wait for its longest timeout after each fault.
   plan.limit_ns =
-      2 * target.duration_ns +
+      2 * target.part.duration_ns +
       from_ms(faults::kOutage_ms + faults::kWriteOutage_ms * std::max<std::int64_t>(1, std::ssize(faults)));
   return suite_.run_alone(*target.test, seed, plan, trunk);
 }

@@ -22,7 +22,6 @@ class TestRunner final : public search::Runner {
   struct Target {
     const SuiteTest* test;
     TestPart part;
-    DurationNs duration_ns;
   };
   AloneRun run_with(const Target& target, const std::vector<faults::Fault>& faults, std::uint64_t seed,
                     Trunk* trunk = nullptr) const;

@@ -42,6 +42,12 @@ oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const se
                      "any_faults() that would be a finding");
     if (cluster.has_lost_bootstrap)
       return verdict(allowed, "an assertion failed after the only bootstrap broker had crashed");
+    // Go has no exceptions. A test that waits in vain has not been told of the error.
+    if (test.program != nullptr && test.program->framework == Framework::go && cluster.has_given_up() &&
+        run.duration_ns < part.duration_ns + kSecond_ns)
+      return verdict(surfaced,
+                     "a Go test failed without delay after an error that its client does not retry. After "
+                     "any_faults() that would be a finding");
   }
   return verdict(how == How::hang ? stuck : test_fails, ending_cause(test, run.ending));
 }

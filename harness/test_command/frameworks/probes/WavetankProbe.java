@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,13 +31,18 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** Reports each test of the JUnit Platform to {@code wavetank test}, and runs one alone without its build tool. */
 public final class WavetankProbe implements TestExecutionListener {
   private static final String REPORT = System.getenv("WAVETANK_PROBE_REPORT");
-  private static Properties propertiesAtStart;
+  private static Properties propertiesAtStart = Agent.properties;
 
   private final File requests = new File(new File(REPORT).getParent(), "requests");
   private final Map<String, Long> requestsBefore = new ConcurrentHashMap<>();
 
-  public static void premain(String arguments) {
-    propertiesAtStart = (Properties) System.getProperties().clone();
+  /** It loads in a JVM without JUnit too. */
+  public static final class Agent {
+    static Properties properties;
+
+    public static void premain(String arguments) {
+      properties = (Properties) System.getProperties().clone();
+    }
   }
 
   /** Takes the unique id of a test. */
@@ -60,7 +66,9 @@ public final class WavetankProbe implements TestExecutionListener {
 
   @Override
   public void executionStarted(TestIdentifier test) {
-    requestsBefore.put(test.getUniqueId(), requests.length());
+    // A test may judge the requests of its class's set-up. Only an engine has no slash in its id.
+    String parent = test.getParentId().filter(id -> id.contains("/")).orElse("");
+    requestsBefore.put(test.getUniqueId(), requestsBefore.getOrDefault(parent, requests.length()));
     if (test.isTest()) tell(named(test) + ",\"ending\":\"unfinished\"");
   }
 
@@ -122,8 +130,16 @@ public final class WavetankProbe implements TestExecutionListener {
         || type.equals("wavetank.WavetankException") && String.valueOf(failure.getMessage()).contains("waited in vain");
   }
 
+  // The test itself has looked into a result that is not there.
+  private static boolean lacksResult(TestIdentifier test, Throwable failure) {
+    boolean isLookup = failure instanceof NullPointerException || failure instanceof IndexOutOfBoundsException
+        || failure instanceof NoSuchElementException;
+    return isLookup && Arrays.stream(failure.getStackTrace()).map(StackTraceElement::getClassName)
+        .filter(type -> !type.startsWith("java.") && !type.startsWith("jdk.")).limit(1).anyMatch(classOf(test)::equals);
+  }
+
   private static String failure(TestIdentifier test, Throwable failure) {
-    boolean isAssertion = false;
+    boolean isAssertion = lacksResult(test, failure);
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < 8; cause = cause.getCause(), depth++) isAssertion |= isAssertion(cause);
     String place = Arrays.stream(failure.getStackTrace()).filter(frame -> frame.getClassName().equals(classOf(test)))

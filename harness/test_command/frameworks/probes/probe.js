@@ -18,7 +18,7 @@ const tell = event => appendFileSync(report, `${JSON.stringify(event)}\n`);
 const hasFailed = result => result.ending !== 'passed' && result.ending !== 'skipped';
 
 /**
- * A wait that has timed out counts as an assertion.
+ * A wait that has timed out counts as an assertion, and so does the test's own look into a result that is not there.
  * @param {any} error as the runner has wrapped it
  * @param {string} file
  * @returns {Ending}
@@ -27,10 +27,13 @@ function failureOf(error, file) {
   const cause = error?.cause ?? error;
   const isAssertion = ['ERR_ASSERTION', 'timed_out'].includes(cause?.code) || cause?.name === 'AssertionError' ||
       cause?.matcherResult !== undefined || error?.failureType === 'testTimeoutFailure';
-  const frame = String(cause?.stack).split('\n').find(line => line.includes(`${file}:`) || line.includes(`${pathToFileURL(file)}:`));
+  const frames = String(cause?.stack).split('\n').filter(line => /^ +at /.test(line));
+  const frame = frames.find(line => line.includes(`${file}:`) || line.includes(`${pathToFileURL(file)}:`));
+  const lacksResult = cause?.name === 'TypeError' && frame === frames[0];
   const text = String(cause?.message ?? cause);
   if (error?.failureType === 'cancelledByParent') return {ending: 'hang', text};
-  return {ending: isAssertion ? 'assertion' : 'exception', file, line: Number(frame?.match(/:(\d+):\d+\)?$/)?.[1] ?? 0), text};
+  const line = Number(frame?.match(/:(\d+):\d+\)?$/)?.[1] ?? 0);
+  return {ending: isAssertion || lacksResult ? 'assertion' : 'exception', file, line, text};
 }
 
 /**

@@ -19,6 +19,8 @@ os.environ["PYTEST_PLUGINS"] = os.environ.get("PYTEST_PLUGINS", "").replace("wav
 _report = os.open(_REPORT, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 _requests = os.open(os.path.join(os.path.dirname(__file__), "requests"), os.O_RDONLY | os.O_CREAT)
 _write, _fstat, _dumps = os.write, os.fstat, json.dumps
+# The files and shared fixtures that have sent requests, which a later test may judge. "" stands for the imports.
+_senders: set[str] = set()
 
 
 def _tell(**event: object) -> None:
@@ -48,22 +50,40 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None, A
         _tell(name=item.nodeid, ending="absent", selector=[str(getattr(item, "path", None) or item.fspath), item.nodeid])
 
 
+def _watch_requests(sender: str) -> Generator[None, Any, None]:
+    before = _fstat(_requests).st_size
+    yield
+    if _fstat(_requests).st_size > before:
+        _senders.add(sender)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_collection() -> Generator[None, Any, None]:
+    yield from _watch_requests("")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+    yield from _watch_requests(str(request.fixturename))
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, None]:
-    before = _fstat(_requests).st_size
+    file = item.nodeid.partition("::")[0]
     _tell(name=item.nodeid, ending="unfinished")
-    yield
-    _tell(name=item.nodeid, ending="unfinished", requests=_fstat(_requests).st_size > before)
+    yield from _watch_requests(file)
+    _tell(name=item.nodeid, ending="unfinished", requests=bool(_senders & {"", file, *getattr(item, "fixturenames", ())}))
 
 
 def _assertion_in(error: BaseException | None, depth: int = 0) -> BaseException | None:
     """A clean-up or a task group can wrap it. A fixture's wait that has timed out is one too."""
-    if error is None or depth > 8:
+    if not isinstance(error, BaseException) or depth > 8:
         return None
     has_waited = type(error).__name__ == "WavetankError" and getattr(error, "code", "") == "timed_out"
     if has_waited or isinstance(error, (AssertionError, pytest.fail.Exception)):
         return error
-    inner = [error.__cause__ or error.__context__, *getattr(error, "exceptions", ())]
+    group = getattr(error, "exceptions", ())
+    inner = [error.__cause__ or error.__context__, *(group if isinstance(group, tuple) else ())]
     return next(filter(None, (_assertion_in(one, depth + 1) for one in inner)), None)
 
 
@@ -73,7 +93,9 @@ def _failure(item: pytest.Item, error: BaseException) -> dict[str, object]:
     places = [(frame.f_code.co_filename, line) for frame, line in traceback.walk_tb(error.__traceback__)]
     own = [place for place in places if place[0] == str(item.reportinfo()[0])]
     file, line = (own or places or [("", 0)])[-1]
-    return {"ending": "assertion" if assertion else "exception", "file": file, "line": line,
+    # The test itself has looked into a result that is not there.
+    lacks_result = own[-1:] == places[-1:] and type(error) in (IndexError, KeyError, AttributeError, TypeError)
+    return {"ending": "assertion" if assertion or lacks_result else "exception", "file": file, "line": line,
             "text": "".join(traceback.format_exception_only(type(error), error)).partition("\n ")[0]}
 
 
