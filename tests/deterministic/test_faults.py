@@ -68,10 +68,11 @@ class Command(Search):
         self.search(self.script("""
             import tempfile
             files = [tempfile.TemporaryFile(buffering=0), open('log', 'wb+', buffering=0)]
-            os.mkdir('old'); os.symlink('log', 'link')
+            os.mkdir('old'); os.symlink('log', 'link'); open('big', 'wb').write(bytes(5 << 20))
             for file in files: file.write(b'a')
             ask(); ask()
             for file in files: assert file.write(b'b') and file.seek(0) == 0 and file.read() == b'ab' and file.write(b'c')
+            with open('big', 'rb+') as big: assert big.read(1) != b'x' and big.seek(0) == 0 and big.write(b'x')
             os.rmdir('old'); os.mkdir('new'); os.remove('link'); os.rename('log', 'new/log')
         """), "--jobs=1", code=0)
 

@@ -28,6 +28,12 @@ std::optional<std::string> content_of_file(const std::string& path) {
   return content;
 }
 
+bool has_size_and_time(const std::string& path, const struct stat& saved) {
+  struct stat now {};
+  return ::stat(path.c_str(), &now) == 0 && now.st_size == saved.st_size &&
+         now.st_mtim.tv_sec == saved.st_mtim.tv_sec && now.st_mtim.tv_nsec == saved.st_mtim.tv_nsec;
+}
+
 bool has_user_attributes(const std::string& path) {
   std::array<char, 1024> names{};
   const ssize_t size = ::llistxattr(path.c_str(), names.data(), names.size());
@@ -97,7 +103,9 @@ std::unique_ptr<const SavedFiles> SavedFiles::save_in_place(Workspace& workspace
 }
 
 bool SavedFiles::add_all(const std::string& folder, const HeldFiles& held, const HeldFiles& held_by_peers) {
-  constexpr std::int64_t kMostSaved_bytes = 32 << 20;
+  // A JVM unpacks its native libraries and the program of its fixture.
+  const std::int64_t most_bytes = (is_in_place_ ? 256 : 32) << 20;
+  constexpr std::int64_t kLargeFile_bytes = 4 << 20;
   constexpr std::int64_t kEntry_bytes = 16 << 10;  // Restoring an entry costs as much as so many bytes.
   std::int64_t size_bytes = 0;
   std::set<HeldFiles::Inode> seen;
@@ -109,7 +117,7 @@ bool SavedFiles::add_all(const std::string& folder, const HeldFiles& held, const
     const HeldFiles::Inode inode(file.status.st_dev, file.status.st_ino);
     if ((!seen.insert(inode).second && !is_in_place_) || has_user_attributes(path)) return false;
     size_bytes += kEntry_bytes + file.status.st_size;
-    if (size_bytes > kMostSaved_bytes ||
+    if (size_bytes > most_bytes ||
         (S_ISDIR(mode) ? (mode & S_IRWXU) != S_IRWXU && ::geteuid() != 0 : !S_ISREG(mode) && !is_in_place_))
       return false;
     if (S_ISDIR(mode)) continue;
@@ -118,6 +126,8 @@ bool SavedFiles::add_all(const std::string& folder, const HeldFiles& held, const
     if (!content || (!file.link.empty() && held_by_peers.all.contains(inode))) return false;
     if (!file.link.empty() && ::link(path.c_str(), file.link.c_str()) != 0) return false;
     file.content = *std::move(content);
+    file.is_known_by_time =
+        is_in_place_ && file.status.st_size > kLargeFile_bytes && !held.all.contains(inode);
   }
   return std::ranges::includes(seen, held.mapped);
 }
@@ -142,6 +152,7 @@ void SavedFiles::restore(const std::string& folder) const {
     const std::string path = absl::StrCat(folder, "/", name);
     if (S_ISDIR(file.status.st_mode)) fs::create_directory(path);
     if (!file.link.empty() && !fs::exists(fs::symlink_status(path))) fs::create_hard_link(file.link, path);
+    if (file.is_known_by_time && has_size_and_time(path, file.status)) continue;
     if (!S_ISREG(file.status.st_mode) || content_of_file(path) == file.content) continue;
     ::chmod(path.c_str(), S_IRUSR | S_IWUSR);
     if (!(std::ofstream(path, std::ios::binary) << file.content << std::flush))

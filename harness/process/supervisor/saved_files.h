@@ -43,7 +43,8 @@ class SavedFiles {
   struct File {
     struct stat status {};
     std::string content{};
-    std::string link{};  // It keeps a held file.
+    std::string link{};             // It keeps a held file.
+    bool is_known_by_time = false;  // It is too large to be compared in each run.
   };
 
   SavedFiles(Workspace& workspace, std::set<std::string> spared)
