@@ -49,29 +49,61 @@ class DeliveryJudge {
       agreed.from_start = agreed.from_start && own.from_start;
       agreed.compacted = agreed.compacted || own.compacted;
     }
-    for (const auto& [name, subscription] : subscriptions) {
-      // The model of positions judges what follows a seek.
-      const auto moves_it = [this, &wanted = name](const History::Seek& seek) {
-        return seek.place == place_ && history_.clients[seek.client].subscription->name == wanted;
-      };
-      const auto seek = std::ranges::find_if(history_.seeks, moves_it);
-      const History::Moment moved = seek == history_.seeks.end() ? kEndOfRun : seek->begun;
-      std::vector<const Delivery*> got;
-      for (const Delivery* const one : events_.deliveries) {
-        if (history_.clients[one->client].subscription->name == name && one->seen < moved) got.push_back(one);
-      }
-      check_acknowledgements(got);
-      check_transactional_acknowledgements(got);
-      check_compacted_reads(got);
-      if (subscription.order != Order::none) check_order(subscription, got);
-      if (moved != kEndOfRun) continue;
-      check_aborted_acknowledgements(subscription, got);
-      if (subscription.from_start) check_completeness(subscription, got);
-      if (subscription.from_start) check_last_values(subscription, got);
-    }
+    for (const auto& [name, subscription] : subscriptions) check_subscription(subscription);
   }
 
  private:
+  std::vector<const Delivery*> deliveries_to(const std::string& name, History::Moment from,
+                                             History::Moment until) const {
+    std::vector<const Delivery*> got;
+    for (const Delivery* const one : events_.deliveries) {
+      if (history_.clients[one->client].subscription->name == name && from <= one->seen && one->seen < until)
+        got.push_back(one);
+    }
+    return got;
+  }
+
+  void check_subscription(const History::Subscription& subscription) {
+    std::vector<const History::Seek*> seeks;
+    for (const History::Seek& seek : history_.seeks) {
+      if (seek.place == place_ && history_.clients[seek.client].subscription->name == subscription.name)
+        seeks.push_back(&seek);
+    }
+    const auto begin_of = [&seeks](std::size_t i) { return i < seeks.size() ? seeks[i]->begun : kEndOfRun; };
+    const std::vector<const Delivery*> got = deliveries_to(subscription.name, 0, begin_of(0));
+    check_acknowledgements(got);
+    check_transactional_acknowledgements(got);
+    check_compacted_reads(got);
+    if (subscription.order != Order::none) check_order(subscription, got);
+    // A seek without a response can take effect at any later time.
+    History::Moment settled = 0;
+    for (std::size_t i = 0; i < seeks.size() && seeks[i]->confirmed != 0; ++i) {
+      settled = std::max(settled, seeks[i]->confirmed);
+      check_after_seek(subscription, settled, begin_of(i + 1));
+    }
+    if (!seeks.empty()) return;
+    check_aborted_acknowledgements(subscription, got);
+    if (subscription.from_start) check_completeness(subscription, got, 0);
+    if (subscription.from_start) check_last_values(subscription, got);
+  }
+
+  // The model of positions judges where the subscription goes on. From there it has its usual duties.
+  void check_after_seek(const History::Subscription& subscription, History::Moment from,
+                        History::Moment until) {
+    std::vector<const Delivery*> got = deliveries_to(subscription.name, from, until);
+    // A consumer's queue or a former owner may still have messages from the earlier position.
+    const auto may_be_older = [from](const Delivery* one) { return one->asked < from || !one->by_owner; };
+    const bool has_all = std::erase_if(got, may_be_older) == 0;
+    check_acknowledgements(got);
+    if (got.empty() || subscription.compacted) return;
+    if (has_all && subscription.order != Order::none) check_order(subscription, got);
+    // A late cumulative acknowledgement covers what an earlier seek has passed over.
+    const std::vector<const Delivery*> all = deliveries_to(subscription.name, 0, kEndOfRun);
+    const RecordId first = record_of(*got.front());
+    if (until == kEndOfRun && offsets_.count(first) == 1 && std::ranges::none_of(all, &Delivery::cumulative))
+      check_completeness(subscription, all, offsets_.find(first)->second);
+  }
+
   bool may_be_removed(RecordId record, History::Moment at = kEndOfRun) const {
     return removals_.may_lose_a_copy(place_, record, at);
   }
@@ -272,11 +304,11 @@ class DeliveryJudge {
   }
 
   // What a subscription must have delivered.
-  std::vector<RecordId> owed_by(const std::string& name) const {
+  std::vector<RecordId> owed_by(const std::string& name, std::int64_t from_offset) const {
     std::vector<RecordId> owed;
     if (const auto end = audit_.acknowledged.find({name, place_}); end != audit_.acknowledged.end()) {
       for (const auto& [record, offset] : offsets_) {
-        if (offset < end->second) owed.push_back(record);
+        if (from_offset <= offset && offset < end->second) owed.push_back(record);
       }
     }
     const auto emptied = audit_.emptied.find({name, place_.first});
@@ -289,8 +321,8 @@ class DeliveryJudge {
     return owed;
   }
 
-  void check_completeness(const History::Subscription& subscription,
-                          const std::vector<const Delivery*>& got) {
+  void check_completeness(const History::Subscription& subscription, const std::vector<const Delivery*>& got,
+                          std::int64_t from_offset) {
     const std::string& name = subscription.name;
     std::set<RecordId> seen;
     std::map<History::MessageId, History::Moment> reached;  // when it first got further than ever before
@@ -298,7 +330,7 @@ class DeliveryJudge {
       seen.insert(record_of(*one));
       if (reached.empty() || reached.rbegin()->first < one->id) reached.emplace(one->id, one->seen);
     }
-    for (const RecordId record : owed_by(name)) {
+    for (const RecordId record : owed_by(name, from_offset)) {
       if (seen.contains(record) || is_opaque(record)) continue;
       const History::Write* const write = write_of(record);
       const auto passed =

@@ -11,6 +11,7 @@
 #include "harness/check/history/delivery_check.h"
 #include "harness/check/history/history_kept.h"
 #include "harness/check/history/history_losses.h"
+#include "harness/check/history/history_parts.h"
 #include "harness/check/history/history_removals.h"
 
 namespace wt::clients {
@@ -495,27 +496,6 @@ void settle_by_absence(History& history, const Audit& audit) {
   for (const std::uint32_t number : uncommitted) history.transactions[number - 1].fate = Fate::refused;
 }
 
-template <class Predicate>
-History without_events(History history, const Predicate& is_dropped) {
-  std::erase_if(history.writes, [&](const auto& one) { return is_dropped(one.place, one.begun); });
-  std::erase_if(history.reads, [&](const auto& one) { return is_dropped(one.place, one.seen); });
-  std::erase_if(history.deliveries, [&](const auto& one) { return is_dropped(one.place, one.seen); });
-  std::erase_if(history.commits, [&](const auto& one) { return is_dropped(one.place, one.ended); });
-  return history;
-}
-
-// What clients saw of a topic before its deletion must be right, although no final log shows it.
-void check_before_deletions(const History& history, Audit audit, Findings& findings) {
-  History before = without_events(history, [&audit](const Place& place, Moment at) {
-    return !audit.first_deletions.contains(place.first) || audit.is_deleted_at(place.first, at);
-  });
-  for (History::Write& write : before.writes) {
-    if (audit.is_deleted_at(write.place.first, write.ended)) forget_result(write);
-  }
-  audit.forget_final_logs();
-  HistoryCheck(before, audit, findings).run();
-}
-
 void check_without_the_excused(const History& history, const Audit& audit, Findings& findings) {
   if (!audit.losses.empty()) {
     History rest = history;
@@ -528,12 +508,13 @@ void check_without_the_excused(const History& history, const Audit& audit, Findi
   const bool doubts =
       std::ranges::any_of(history.writes, is_open) || std::ranges::any_of(history.transactions, is_open);
   if (audit.deleted.empty() && !doubts) return HistoryCheck(history, audit, findings).run();
-  History left = without_events(
-      history, [&audit](const Place& place, Moment) { return audit.deleted.contains(place.first); });
-  settle_by_reads(left, audit);
-  settle_by_absence(left, audit);
-  HistoryCheck(left, audit, findings).run();
-  if (!audit.first_deletions.empty()) check_before_deletions(history, audit, findings);
+  HistoryPart part = part_in_final_topics(history, audit);
+  settle_by_reads(part.history, part.audit);
+  settle_by_absence(part.history, part.audit);
+  HistoryCheck(part.history, part.audit, findings).run();
+  if (audit.first_deletions.empty()) return;
+  part = part_before_deletions(history, audit);
+  HistoryCheck(part.history, part.audit, findings).run();
 }
 
 }  // namespace

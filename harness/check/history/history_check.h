@@ -45,6 +45,8 @@ struct Audit {
   std::map<std::pair<std::string, std::string>, History::Moment> emptied;
   std::map<History::Place, std::vector<LostRange>> losses;     // including those of internal topics
   std::map<std::string, std::int32_t> coordinator_partitions;  // The partition counts of internal topics.
+  // These partitions have lost committed records, but none up to this moment.
+  std::map<History::Place, History::Moment> intact_until;
   struct ShareGroup {
     std::int32_t delivery_limit = 0;
     std::map<History::Place, std::int64_t> start_offsets;
@@ -52,6 +54,8 @@ struct Audit {
     std::map<History::Place, std::map<std::int64_t, History::Moment>> earlier_starts = {};
   };
   std::map<std::string, ShareGroup> share_groups;  // as they are at the end
+  // The final start offsets of the share groups that a request has moved.
+  std::map<std::string, std::map<History::Place, std::int64_t>> moved_share_groups;
   std::set<History::Moment>
       hidden_share_fetches;    // A fault put an error in the place of a ShareFetch's result.
   bool commands_lost = false;  // A fault has dropped what Pulsar's clients say once only, such as permits.

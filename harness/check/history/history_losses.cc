@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -132,6 +131,10 @@ LossEffects effects_of_losses(const History& history, const Audit& audit) {
         (lost_share_state || has_lost_state(audit, kafka::kOffsetsTopic, client.share->group)))
       effects.share_groups.insert(client.share->group);
   }
+  for (const auto& [group, starts] : audit.moved_share_groups) {
+    if (lost_share_state || has_lost_state(audit, kafka::kOffsetsTopic, group))
+      effects.share_groups.insert(group);
+  }
   for (const History::Write& write : history.writes) {
     if (write.transaction == 0) continue;
     if (effects.truncated.contains(write.place) || effects.forgotten_producers.contains(write.client))
@@ -216,14 +219,8 @@ void excuse_losses(History& history, Audit& audit) {
   for (const History::Write& write : history.writes) {
     if (effects.may_hang(write.place)) audit.incomplete.insert(write.place);
   }
-  // A read that stands alone is compared with no other read of its client.
-  std::uint64_t session = std::numeric_limits<std::uint64_t>::max();
-  for (History::Read& read : history.reads) {
-    if (effects.truncated.contains(read.place)) {
-      read.session = session--;
-      read.fetch_offset = -1;
-    }
-  }
+  forget_order_of_reads(
+      history, [&effects](const History::Read& read) { return effects.truncated.contains(read.place); });
 }
 
 }  // namespace wt::clients

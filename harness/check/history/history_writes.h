@@ -1,6 +1,7 @@
 // Finds the write from which a record stems, and the clients that the audit names.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -41,6 +42,18 @@ inline void forget_result(History::Write& write) {
   write.fate = Fate::unknown;
   write.offset = -1;
   write.id = {-1, 0};
+}
+
+// Gives each of these reads a session of its own, so that it is compared with no other read of its client.
+template <class Predicate>
+void forget_order_of_reads(History& history, const Predicate& is_meant) {
+  std::uint64_t session = 0;
+  for (const History::Read& read : history.reads) session = std::max(session, read.session);
+  for (History::Read& read : history.reads) {
+    if (!is_meant(read)) continue;
+    read.session = ++session;
+    read.fetch_offset = -1;
+  }
 }
 
 // The history and the audit must outlive it.

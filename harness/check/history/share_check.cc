@@ -61,15 +61,15 @@ std::int64_t unseen_deliveries(const History& history, const Audit& audit, const
 
 void check_group(const History& history, const Audit& audit, const LossEffects& effects,
                  const std::string& id, const Audit::ShareGroup& group, Findings& findings) {
-  const auto is_judged = [&](const History::Place& place) {
-    return !audit.deleted.contains(place.first) && !effects.truncated.contains(place);
+  const auto is_judged = [&](const History::Place& place, History::Moment at) {
+    return !audit.is_deleted_at(place.first, at) && !effects.truncated.contains(place);
   };
   const auto is_member = [&id](const History::Client& client) {
     return client.share && client.share->group == id;
   };
   std::map<History::Place, std::map<std::int64_t, Acquisitions>> records;
   for (const History::Acquisition& one : history.acquisitions) {
-    if (is_member(history.clients[one.client]) && is_judged(one.place))
+    if (is_member(history.clients[one.client]) && is_judged(one.place, std::max(one.asked, one.confirmed)))
       records[one.place][one.offset].push_back(&one);
   }
   for (const auto& [place, by_offset] : records) {
@@ -83,7 +83,7 @@ void check_group(const History& history, const Audit& audit, const LossEffects& 
   for (const History::Read& read : history.reads) {
     const auto start = group.start_offsets.find(read.place);
     if (history.clients[read.client].name != audit.committed || start == group.start_offsets.end() ||
-        read.offset >= start->second || !is_judged(read.place))
+        read.offset >= start->second || !is_judged(read.place, kEndOfRun))
       continue;
     const std::map<std::int64_t, Acquisitions>& by_offset = records[read.place];
     const bool precedes_all = by_offset.empty() || read.offset < by_offset.begin()->first;

@@ -4,38 +4,12 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
+#include "harness/check/judge/exchanges.h"
 #include "harness/check/judge/final_logs.h"
-#include "harness/check/judge/models.h"
-#include "harness/core/journal/json_access.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness::scenario {
 namespace {
-
-using clients::History;
-using cluster::json::object;
-using cluster::json::value;
-using json_access::items;
-using json_access::member;
-using json_access::number_at;
-using json_access::text_at;
-
-// Whether the response has an error code, and each of them is NONE.
-bool is_plain_success(const value& response) {
-  bool has_code = false;
-  for (std::vector<const value*> open = {&response}; !open.empty();) {
-    const value& part = *open.back();
-    open.pop_back();
-    for (const value& item : items(part)) open.push_back(&item);
-    if (!part.is_object()) continue;
-    for (const auto& field : part.get_object()) {
-      if (field.key() == "errorCode" && field.value() != "NONE") return false;
-      has_code = has_code || field.key() == "errorCode";
-      open.push_back(&field.value());
-    }
-  }
-  return has_code;
-}
 
 class ChangeModel {
  public:
@@ -122,12 +96,11 @@ class ChangeModel {
     };
     const auto found = kChecks.find(exchange.api);
     if (found == kChecks.end()) return;
-    const object request = cluster::parse_object(exchange.request).value_or(object());
+    const object request = parsed_body(exchange.request);
     if (json_access::flag_at(request, "validateOnly")) return;
     for (const value& update : items(member(request, "featureUpdates")))
       wanted_levels_[text_at(update, "feature")].insert(level_in(update));
-    if (is_plain_success(cluster::parse_object(exchange.response).value_or(object())))
-      (this->*found->second)(exchange, request);
+    if (is_plain_success(parsed_body(exchange.response))) (this->*found->second)(exchange, request);
   }
 
   // A request may name a topic in another form than the metadata does.

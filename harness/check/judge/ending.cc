@@ -33,6 +33,7 @@ void Ending::update_audit(clients::Audit known) {
   known.progress = std::move(audit_.progress);
   known.acknowledged = std::move(audit_.acknowledged);
   known.share_groups = std::move(audit_.share_groups);
+  known.moved_share_groups = std::move(audit_.moved_share_groups);
   audit_ = std::move(known);
   note_losses(cluster_, audit_);
   // No client knows what is written into an internal topic.

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/check/history/history_losses.h"
+#include "harness/check/history/history_parts.h"
 #include "harness/check/history/history_writes.h"
 #include "harness/check/history/share_check.h"
 #include "harness/check/judge/exactly_once.h"
@@ -118,6 +119,7 @@ class Judge {
     if (audit_.committed.empty() || !ending_.has_lost_committed_records()) return false;
     clients::Audit audit = audit_;
     audit.losses.clear();
+    audit.intact_until.clear();
     return !examine(history_, audit).anomalies().empty();
   }
 
@@ -165,6 +167,7 @@ class Judge {
     ending_.note_ends();
     audit_.deleted.insert(witness_.known().deleted.begin(), witness_.known().deleted.end());
     audit_.metadata = witness_.known().metadata;
+    audit_.moved_share_groups = witness_.known().moved_share_groups;
     // The commits with which the groups are drained would hide what they had.
     if (options_.ends_run) fetch_offsets();
     if (options_.subscribes) subscribe();
@@ -213,11 +216,17 @@ class Judge {
     const std::optional<clients::History> kept = without_trimmed_records(history);
     clients::check_share_groups(kept ? *kept : history, audit, findings);
     for (const auto model : {check_records, check_offsets, check_positions, check_responses, check_listings,
-                             check_schema_ids, check_schemas, check_fencing})
+                             check_share_offsets, check_schema_ids, check_schemas, check_fencing})
       model(history, audit, findings);
     witness_.check_removals(history, audit, findings);
     check_changes(history, audit, findings);
     witness_.appends().check_retries(audit, options_.wants_exactly_once, findings);
+    for (const clients::History::Moment moment : clients::moments_before_losses(audit)) {
+      const clients::HistoryPart part = clients::part_before_loss(history, audit, moment);
+      clients::check_history(part.history, part.audit, findings);
+      clients::check_share_groups(part.history, part.audit, findings);
+      check_offsets(part.history, part.audit, findings);
+    }
     return findings;
   }
 

@@ -1,6 +1,7 @@
 #include "harness/check/judge/log_model.h"
 
 #include "harness/check/judge/replica_checks.h"
+#include "harness/check/traffic/batch_records.h"
 #include "sim/broker/transactions.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/formats/records/record.h"
@@ -122,26 +123,21 @@ class LogWalk {
   }
 
   void take_batch(const Slice& batch, bool kept_by_pulsar) {
-    const auto header = formats::parse_batch_header(batch.bytes());
-    if (!header.ok()) return;
-    const auto content =
-        formats::BatchRecords::open(batch, *header, formats::ValidationOptions().content_limit_bytes);
-    if (!content.ok()) return;
-    formats::RecordReader reader(*header, content->bytes());
-    for (formats::RecordView record; reader.next(record);) {
-      const std::int64_t offset = header->base_offset + record.offset_delta;
-      if (header->control()) {
+    const auto take = [&](const formats::BatchHeader& header, const formats::RecordView& record) {
+      const std::int64_t offset = header.base_offset + record.offset_delta;
+      if (header.control()) {
         const auto marker = formats::parse_control_record(record);
-        commits_[header->producer_id] = marker.ok() && marker->type == formats::kControlCommit;
+        commits_[header.producer_id] = marker.ok() && marker->type == formats::kControlCommit;
       } else if (offset >= log_.start) {
         const auto value = record.value.value_or(std::span<const std::uint8_t>());
         StoredRecord& stored = log_.records[offset];
         stored.value_hash = hash_text({reinterpret_cast<const char*>(value.data()), value.size()});
-        stored.leader_epoch = header->partition_leader_epoch;
-        stored.committed = kept_by_pulsar && (!header->transactional() || !header->has_producer_id() ||
-                                              commits_[header->producer_id]);
+        stored.leader_epoch = header.partition_leader_epoch;
+        stored.committed = kept_by_pulsar && (!header.transactional() || !header.has_producer_id() ||
+                                              commits_[header.producer_id]);
       }
-    }
+    };
+    traffic::visit_batch(batch, formats::ValidationOptions().content_limit_bytes, take);
   }
 
   cluster::Cluster& cluster_;

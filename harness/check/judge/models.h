@@ -18,7 +18,10 @@ void check_positions(const clients::History& history, const clients::Audit& audi
 // Look-ups of offsets, and descriptions of producers, transactions and groups.
 void check_responses(const clients::History& history, const clients::Audit& audit,
                      clients::Findings& findings);
-// Lists of groups, partitions and share offsets.
+// The start offsets of share groups.
+void check_share_offsets(const clients::History& history, const clients::Audit& audit,
+                         clients::Findings& findings);
+// Lists of groups and partitions.
 void check_listings(const clients::History& history, const clients::Audit& audit,
                     clients::Findings& findings);
 // The ids and versions of any schema, and their durability.

@@ -30,13 +30,15 @@ class PositionModel {
         place_(place),
         subscription_(history.clients[client].subscription.value_or(History::Subscription())) {
     for (const History::Delivery& one : history.deliveries) {
-      if (one.place == place) messages_.try_emplace(one.id, &one);
+      if (one.place == place && !audit.is_deleted_at(place.first, one.seen))
+        messages_.try_emplace(one.id, &one);
     }
   }
 
   std::string check(const History::Seek& seek) const {
     const History::Delivery* const first = first_after(seek);
-    if (first == nullptr || (seek.publish_time_ms && !has_rising_times())) return "";
+    if (first == nullptr || !messages_.contains(first->id) || (seek.publish_time_ms && !has_rising_times()))
+      return "";
     const auto is_wanted = [&seek](const History::Delivery& one) {
       return seek.publish_time_ms ? publish_time_of(one) >= *seek.publish_time_ms
                                   : one.id.first >= seek.entry;
@@ -146,10 +148,9 @@ class PositionModel {
 
 void check_positions(const History& history, const clients::Audit& audit, clients::Findings& findings) {
   const auto check_one = [&](const auto& one) {
-    if (audit.deleted.contains(one.place.first)) return;
     const PositionModel model(history, audit, one.client, one.place);
     const std::string problem = model.check(one);
-    if (problem.empty()) return;
+    if (problem.empty() || audit.is_deleted_at(one.place.first, model.end_of(one))) return;
     findings.add(clients::AnomalyKind::position, {one.place, model.end_of(one)},
                  absl::StrCat("In ", partition_text(one.place), ", '", history.clients[one.client].name, "' ",
                               problem, "."));

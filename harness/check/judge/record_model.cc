@@ -67,7 +67,11 @@ class RecordModel {
   template <class Seen>
   void check(const std::vector<Seen>& all, clients::Findings& findings) const {
     for (const Seen& seen : all) {
-      if (!seen.contents || seen.send == 0 || audit_.is_deleted_at(seen.place.first, seen.seen)) continue;
+      // Another reader may have got an equal record of the former topic.
+      const bool is_final = history_.clients[seen.client].name == audit_.all;
+      if (!seen.contents || seen.send == 0 ||
+          (!is_final && audit_.is_deleted_at(seen.place.first, seen.seen)))
+        continue;
       const History::Write& write = history_.writes[seen.send - 1];
       const std::string problem =
           write.contents ? difference(seen, *seen.contents, write, *write.contents) : "";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/check/traffic/batch_records.h"
 #include "harness/check/traffic/stored_records.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
@@ -33,12 +34,10 @@ template <class Visit>
 void for_each_record(const std::optional<SliceList>& records, const Visit& visit) {
   if (!records) return;
   for (const Slice& batch : formats::split_batches(flatten(*records)).batches) {
-    const auto header = formats::parse_batch_header(batch.bytes());
-    if (!header.ok() || header->control()) continue;
-    const auto content = formats::BatchRecords::open(batch, *header, kMostBatch_bytes);
-    if (!content.ok()) continue;
-    formats::RecordReader reader(*header, content->bytes());
-    for (formats::RecordView record; reader.next(record);) visit(*header, record);
+    visit_batch(batch, kMostBatch_bytes,
+                [&visit](const formats::BatchHeader& header, const formats::RecordView& record) {
+                  if (!header.control()) visit(header, record);
+                });
   }
 }
 

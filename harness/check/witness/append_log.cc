@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/check/history/history_writes.h"
+#include "harness/check/traffic/batch_records.h"
 #include "sim/broker/transactions.h"
 #include "sim/clients/record_headers.h"
 #include "sim/formats/records/pulsar_entry.h"
@@ -23,14 +24,9 @@ bool is_from_pulsar(const formats::EntryHeader& header) {
 // Visits the records as a Kafka consumer gets them.
 template <class Visit>
 void visit_records(const formats::Entry& entry, const Visit& visit) {
-  const Slice batch = flatten(formats::project_kafka(entry));
-  const auto header = formats::parse_batch_header(batch.bytes());
-  if (!header.ok()) return;
-  const auto content =
-      formats::BatchRecords::open(batch, *header, formats::ValidationOptions().content_limit_bytes);
-  if (!content.ok()) return;
-  formats::RecordReader reader(*header, content->bytes());
-  for (formats::RecordView record; reader.next(record);) visit(record);
+  traffic::visit_batch(
+      flatten(formats::project_kafka(entry)), formats::ValidationOptions().content_limit_bytes,
+      [&visit](const formats::BatchHeader&, const formats::RecordView& record) { visit(record); });
 }
 
 bool is_commit_marker(const formats::Entry& entry) {

@@ -34,7 +34,7 @@ constexpr AnomalyKinds kAfterFalseOffset(Kind::unseen, Kind::rewound, Kind::offs
                                          Kind::unprocessed);
 constexpr AnomalyKinds kOfSubscriptions(Kind::undone, Kind::undelivered, Kind::overtaken, Kind::aborted_ack,
                                         Kind::stale, Kind::uncompacted, Kind::reprocessed);
-constexpr AnomalyKinds kOfShareGroups(Kind::redelivered, Kind::abandoned, Kind::response);
+constexpr AnomalyKinds kOfShareGroups(Kind::redelivered, Kind::abandoned, Kind::response, Kind::unapplied);
 constexpr AnomalyKinds kAfterFalsePosition =
     kOfSubscriptions | kOfShareGroups | AnomalyKinds(Kind::backwards, Kind::skipped, Kind::position);
 constexpr AnomalyKinds kAfterDamage =

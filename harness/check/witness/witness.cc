@@ -17,6 +17,7 @@
 #include "sim/kafka/wire/messages/cluster.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/messages/share_offsets.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/response_faults.h"
@@ -52,6 +53,7 @@ Witness::~Witness() {
 }
 
 void Witness::look() {
+  see_losses();
   std::set<std::string> groups;
   for (const History::Client& client : history_.clients) {
     if (client.share) groups.insert(client.share->group);
@@ -96,6 +98,12 @@ void Witness::check_removals(const History& history, const clients::Audit& audit
 void Witness::see_losses() {
   if (cluster_.replication() == nullptr) return;
   const auto& oracle = cluster_.replication()->oracle();
+  const History::Moment before = std::exchange(losses_seen_at_, history_.last);
+  // A known loss can grow.
+  for (const broker::replicated::Loss& loss : oracle.losses()) {
+    if (loss.committed_end > loss.begin)
+      known_.intact_until.try_emplace({loss.topic, loss.partition}, before);
+  }
   seen_losses_ = std::max(seen_losses_, oracle.dropped_losses());
   for (; seen_losses_ < oracle.dropped_losses() + std::ssize(oracle.losses()); ++seen_losses_) {
     const broker::replicated::Loss& loss = oracle.loss_at(seen_losses_);
@@ -257,6 +265,8 @@ void Witness::on_kafka_request(const kafka::RequestContext& request) {
   const FaultNames names = kafka::names_in(request);
   excuses_.see_request(request.request.api->key, names, origin == History::Origin::raw_request);
   for (const std::string& group : names.groups) {
+    if (request.request.body.get<kafka::AlterShareGroupOffsetsRequest>() != nullptr)
+      known_.moved_share_groups.try_emplace(group);
     if (request.request.body.get<kafka::DeleteGroupsRequest>() != nullptr)
       known_.offset_deletions.try_emplace({group, {}}, history_.last);
     if (request.request.body.get<kafka::OffsetDeleteRequest>() == nullptr) continue;

@@ -89,6 +89,7 @@ class Witness final : public Observer {
   std::map<std::string, std::int64_t> open_compactions_;
   std::map<std::int64_t, clients::History::Moment> open_resets_;
   std::int64_t seen_losses_ = 0;
+  clients::History::Moment losses_seen_at_ = 0;
   std::vector<std::pair<clients::Scope, std::string>> unexplained_losses_;
 };
 

@@ -334,6 +334,93 @@ TEST_CASE("a confirmed administrative change must have its effect, and an offset
   }
 }
 
+TEST_CASE("a loss of committed records excuses only what follows it") {
+  const std::string begin = R"(
+    cluster { log_kind: "replicated" }
+    step { create_topic { name: "t" partitions: 1 replicas: [1, 2] } }
+    step { add_client { name: "p" kafka_producer { transactional_id: "p" } } }
+    step { begin_transaction { client: "p" } }
+    step { send { client: "p" topic: "t" value: ["a", "b"] } }
+    step { commit_transaction { client: "p" } }
+    step { add_client { name: "k" kafka_consumer { isolation: "read_committed" } } })";
+  const std::string poll = R"(step { poll { client: "k" topic: "t" count: 2 } })";
+  const std::string loss = R"(
+    step { advance { ms: 100 } }
+    step { stop_broker { broker: 2 } }
+    step { write_records { topic: "t" record { value: "c" } } }
+    step { crash_broker { broker: 1 } }
+    step { restart_broker { broker: 2 } }
+    step { elect_leader { topic: "t" unclean: true } })";
+  const auto go_back = [](History& all) { all.reads.at(1) = all.reads.at(0); };
+  const auto abort = [](History& all) { all.transactions.at(0) = {}; };
+  REQUIRE(check_after(begin + poll + loss).empty());
+  CHECK(check_after(begin + poll + loss, go_back) == "history.backwards");
+  CHECK(check_after(begin + poll + loss, abort) == "history.aborted-read");
+  CHECK(check_after(begin + loss + poll, go_back).empty());
+  CHECK(check_after(begin + loss + poll, abort).empty());
+}
+
+TEST_CASE("the successor of a deleted topic is judged") {
+  const std::string steps = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { write_records { topic: "t" record { value: "old" } } }
+    step { delete_topic { name: "t" } }
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "p" kafka_producer { transactional_id: "p" } } }
+    step { begin_transaction { client: "p" } }
+    step { send { client: "p" topic: "t" value: ["a", "b", "c"] } }
+    step { commit_transaction { client: "p" } }
+    step { add_client { name: "k" kafka_consumer {} } }
+    step { poll { client: "k" topic: "t" count: 3 } })";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.reads.erase(all.reads.begin() + 1); }) ==
+        "history.skipped");
+  CHECK(check_after(steps, [](History& all) { all.transactions.at(0) = {}; }) == "history.aborted-read");
+  CHECK(check_after(steps, [](History& all) { all.writes.back().contents = {"other"}; }) ==
+        "history.altered");
+}
+
+TEST_CASE("a subscription has its usual duties after a seek") {
+  const std::string steps = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "p" kafka_producer {} } }
+    step { send { client: "p" topic: "t" value: ["a", "b", "c", "d"] batches: 4 } }
+    step { add_client { name: "s" pulsar_consumer { topic: "t" subscription: "s" } } }
+    step { pulsar_command { client: "s" command: "SEEK" entry: 1 } }
+    step { poll { client: "s" count: 3 } }
+    step { acknowledge { client: "s" } })";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.deliveries.at(1) = all.deliveries.at(0); }) ==
+        "history.undelivered");
+  CHECK(check_after(steps, [](History& all) { std::swap(all.deliveries.at(1), all.deliveries.at(2)); }) ==
+        "history.overtaken");
+  CHECK(check_after(steps, [](History& all) {
+          History::Delivery again = all.deliveries.back();
+          again.asked = again.seen = ++all.last;
+          all.deliveries.push_back(again);
+        }) == "history.undone");
+  CHECK(check_after(steps + R"(step { delete_topic { name: "t" } })",
+                    [](History& all) { all.seeks.back().entry = 2; }) == "history.position");
+}
+
+TEST_CASE("a share group keeps the start that the last confirmed request has given it") {
+  const auto request = [](const char* api, const char* partitions) {
+    return absl::StrCat("step { request { client: 'ops' group: 'idle' version: 0 api: '", api,
+                        R"(ShareGroupOffsets' body: '{"groupId":"idle","topics":[{"topicName":"t")",
+                        partitions, "}]}' } }");
+  };
+  const std::string steps = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "ops" kafka_admin {} } })" +
+                            request("Alter", R"(,"partitions":[{"startOffset":1}])") +
+                            (GENERATE(true, false) ? request("Alter", R"(,"partitions":[{"startOffset":2}])")
+                                                   : request("Delete", "")) +
+                            R"(step { move_leaders { topic: "__share_group_state" } })";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.exchanges.pop_back(); }) == "history.unapplied");
+  CHECK(check_after(steps, [](History& all) { all.exchanges.back().response.clear(); }).empty());
+}
+
 TEST_CASE("a scenario says that every send has failed") {
   const Played played = play(parse_scenario(R"(
     step { create_topic { name: "t" configs { key: "cleanup.policy" value: "compact" } } }
