@@ -359,10 +359,7 @@ void sum_up(const FuzzArguments& arguments, const fuzzer::Report& report, std::u
   if (!arguments.workload.empty()) return;
   print_probes(Probe::all().size(),
                std::vector<std::string>(report.unreached_probes.begin(), report.unreached_probes.end()));
-  if (!report.coincidences.empty())
-    std::fprintf(
-        stderr, "%zu pairs of an unfinished operation and a fault or command on its partition were reached\n",
-        report.coincidences.size());
+  print_coincidences(report.coincidences.size());
 }
 
 // So end containers whose machine is wanted for something else. Anything up to 7 would mean that this part is
@@ -394,6 +391,12 @@ void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
     const std::string reason(known == clients::kGapNames.end() ? printable(id) : known->reason);
     std::printf("%9llu  %s\n", static_cast<unsigned long long>(count), reason.c_str());
   }
+}
+
+void print_coincidences(std::size_t pairs) {
+  if (pairs == 0) return;
+  std::fprintf(stderr, "%s of an unfinished operation and a fault or command on its partition %s reached\n",
+               counted(static_cast<std::int64_t>(pairs), "pair").c_str(), pairs == 1 ? "was" : "were");
 }
 
 void print_probes(std::size_t probes, const std::vector<std::string>& unreached) {

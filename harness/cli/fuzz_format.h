@@ -11,11 +11,12 @@ namespace wt::harness::cli {
 
 inline constexpr int kFuzzFormat = 1;
 
-// Prints how many of the runs were judged only in part, and how many for each reason of scenario/gaps.h.
+// Prints how many of the runs were judged only in part, and how many for each reason of history/gaps.h.
 void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
                 const std::map<std::string, std::uint64_t>& runs_by_gap);
 
-// Prints the last line of a search or a merge on standard error.
+// These print the last lines of a search or a merge on standard error.
 void print_probes(std::size_t probes, const std::vector<std::string>& unreached);
+void print_coincidences(std::size_t pairs);
 
 }  // namespace wt::harness::cli

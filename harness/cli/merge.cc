@@ -44,10 +44,15 @@ bool are_gaps_possible(const json::object& summary) {
     const std::optional<std::uint64_t> number = optional_number<std::uint64_t>(count);
     return number && *number <= runs;
   };
-  const json::value* const gaps = summary.if_contains("gaps");
-  return gaps == nullptr ||
-         (gaps->is_object() && is_possible(json_access::member(summary, "judged_in_part")) &&
-          std::ranges::all_of(gaps->as_object(), [&](const auto& gap) { return is_possible(gap.value()); }));
+  const auto are_possible = [&](const char* field) {
+    const json::value* const counts = summary.if_contains(field);
+    return counts == nullptr ||
+           (counts->is_object() && std::ranges::all_of(counts->as_object(), [&](const auto& one) {
+              return is_possible(one.value());
+            }));
+  };
+  return are_possible("gaps") && are_possible("coincidences") &&
+         (!summary.contains("gaps") || is_possible(json_access::member(summary, "judged_in_part")));
 }
 
 const std::map<std::string, int>& exit_codes() {
@@ -211,17 +216,24 @@ class Merger {
     for (const auto& [part, runs] : runs_) sum += runs;
     return sum;
   }
-  MergedGaps gaps() const {
-    MergedGaps merged;
+  // Adds up the counts in an object of each summary.
+  std::map<std::string, std::uint64_t> sums_of(const char* field) const {
+    std::map<std::string, std::uint64_t> sums;
     for (const auto& [part, summary] : summaries_) {
-      const json::object* const gaps = json_access::member(summary, "gaps").if_object();
-      if (gaps == nullptr) {
+      if (!summary.contains(field)) continue;
+      for (const auto& one : summary.at(field).as_object())
+        sums[std::string(one.key())] += optional_number<std::uint64_t>(one.value()).value_or(0);
+    }
+    return sums;
+  }
+  MergedGaps gaps() const {
+    MergedGaps merged{.runs_by_gap = sums_of("gaps")};
+    for (const auto& [part, summary] : summaries_) {
+      if (summary.contains("gaps")) {
+        merged.judged_in_part += number_at<std::uint64_t>(summary, "judged_in_part");
+      } else {
         merged.uncounted_runs += runs_.at(part);
-        continue;
       }
-      merged.judged_in_part += number_at<std::uint64_t>(summary, "judged_in_part");
-      for (const auto& gap : *gaps)
-        merged.runs_by_gap[std::string(gap.key())] += optional_number<std::uint64_t>(gap.value()).value_or(0);
     }
     return merged;
   }
@@ -255,7 +267,7 @@ class Merger {
     if (result->contains("planned") && result->contains("runs")) {
       if (!has_counts(*result)) return "The summary line has a count that is missing or not a whole number.";
       if (!are_gaps_possible(*result))
-        return "The summary line has an impossible count of partly judged runs.";
+        return "The summary line has an impossible count of partly judged runs or of coincidences.";
       add_part(*result);
       ended = true;
     } else if (!text_at(*result, "kind").empty() && !text_at(*result, "check").empty()) {
@@ -334,6 +346,7 @@ int merge_parts(const FuzzArguments& arguments) {
   }
   const std::vector<std::string> missing = merger.missing();
   const MergedGaps gaps = merger.gaps();
+  const std::map<std::string, std::uint64_t> coincidences = merger.sums_of("coincidences");
   const MergedProbes& probes = merger.probes();
   const bool has_probes = probes.are_known() && merger.versions().size() <= 1;
   if (!has_probes && probes.are_reported())
@@ -346,6 +359,7 @@ int merge_parts(const FuzzArguments& arguments) {
     out["missing"] = json::array(missing.begin(), missing.end());
     out["judged_in_part"] = gaps.judged_in_part;
     out["gaps"] = json::object(gaps.runs_by_gap.begin(), gaps.runs_by_gap.end());
+    out["coincidences"] = json::object(coincidences.begin(), coincidences.end());
     if (gaps.uncounted_runs > 0) out["uncounted_runs"] = gaps.uncounted_runs;
     if (has_probes) {
       out["probes"] = probes.count();
@@ -362,6 +376,7 @@ int merge_parts(const FuzzArguments& arguments) {
                   counted(static_cast<std::int64_t>(gaps.uncounted_runs), "run").c_str());
     for (const std::string& part : missing) std::printf("MISSING  %s\n", part.c_str());
     if (has_probes) print_probes(probes.count(), probes.unreached());
+    print_coincidences(coincidences.size());
   }
   return missing.empty() ? code : std::max(code, kExitDamaged);
 }

@@ -58,8 +58,14 @@ class Gaps(unittest.TestCase):
         self.assertRegex(on_file([parts[0], shard(1)], "fuzz", "--merge").stdout,
                          r"(?s)1  of_a_later_release.*1  a zombie producer.*For 1 run, the results do not say")
 
+    def test_a_merge_adds_the_coincidences(self):
+        parts = [shard(0, coincidences={"a": 1}), shard(1, coincidences={"a": 1, "b": 1})]
+        self.assertEqual(json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout)["coincidences"], {"a": 2, "b": 1})
+        self.assertIn("2 pairs of an unfinished operation", on_file(parts, "fuzz", "--merge").stderr)
+
     def test_a_merge_refuses_impossible_counts(self):
-        for counts in ({"judged_in_part": 2, "gaps": {}}, {"judged_in_part": 1, "gaps": {"zombie": "x"}}):
+        for counts in ({"coincidences": 1}, {"coincidences": {"a": 2}},
+                       {"judged_in_part": 2, "gaps": {}}, {"judged_in_part": 1, "gaps": {"zombie": "x"}}):
             done = on_file([shard(0, **counts), shard(1)], "fuzz", "--merge")
             self.assertEqual(done.returncode, 4)
             self.assertIn("impossible count", done.stderr)
