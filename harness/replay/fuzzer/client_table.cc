@@ -380,11 +380,18 @@ bool has_round(const Draft& draft, decltype(ClientRow::round) round) {
   return std::ranges::count(draft.client_rows, round, &ClientRow::round) > 0;
 }
 
-void start_client(Draft& draft, DrawnClient& client) {
+void start_client(Draft& draft, DrawnClient& client, void (*begin)(Draft&, DrawnClient&) = take_turn) {
   object call{{"do", "add_client"}, {"name", client.name}};
   for (const auto& field : client.options) call[field.key()] = field.value();
   if (!client.options.empty()) draft.in_background(std::move(call));
-  take_turn(draft, client);
+  begin(draft, client);
+}
+
+void begin_round(DrawnClient& client, array operations) {
+  // Without a program, the client retries nothing, and aborts a transaction whose commit has failed.
+  if (operations.back().at("do") == "commit_transaction")
+    operations.emplace_back(plain_call("abort_transaction"));
+  for (auto& operation : operations) client.unfinished.push_back(std::move(operation.as_object()));
 }
 
 void continue_round(Draft& draft, DrawnClient& client, std::int64_t count) {
@@ -457,6 +464,8 @@ void choose_client_rows(Draft& draft) {
   if (draft.one_in(2)) draft.client_rows.push_back(draft.client_rows.back());
   draft.has_registry = has_round(draft, round_of_requests<draw_registry_request>);
   draft.has_pulsar_schemas = has_round(draft, round_of_schema_user);
+  draft.has_pulsar_compaction = has_round(draft, round_of_compaction);
+  draft.has_transactions = has_round(draft, round_of_transaction) || has_round(draft, round_of_transformer);
   draft.has_members = has_round(draft, round_of_member);
   draft.has_share_group = has_round(draft, round_of_share_member);
 }
@@ -471,15 +480,15 @@ void add_hasty_client(Draft& draft, const ClientRow& row, std::int64_t patience_
     for (const char* const timeout : {"request_timeout_ms", "delivery_timeout_ms"})
       producer->as_object()[timeout] = patience_ms;
   }
-  start_client(draft, client);
+  start_client(draft, client, take_step);
   continue_round(draft, client, std::ssize(client.unfinished));
 }
 
-void add_successor(Draft& draft, const DrawnClient& other) {
+void add_successor(Draft& draft, const DrawnClient& other, void (*begin)(Draft&, DrawnClient&)) {
   DrawnClient successor = other;
   successor.name = next_client_name(draft);
   successor.unfinished.clear();
-  start_client(draft, draft.clients.emplace_back(std::move(successor)));
+  start_client(draft, draft.clients.emplace_back(std::move(successor)), begin);
 }
 
 void take_turn(Draft& draft, DrawnClient& client) {
@@ -493,13 +502,15 @@ void take_turn(Draft& draft, DrawnClient& client) {
            {"every_ms", draft.one_in(2) ? draft.between(0, 50) : draft.between(50, 500)},
            {"operations", operations}});
     }
-    // Without a program, the client retries nothing, and aborts a transaction whose commit has failed.
-    if (operations.back().at("do") == "commit_transaction")
-      operations.emplace_back(plain_call("abort_transaction"));
-    for (auto& operation : operations) client.unfinished.push_back(std::move(operation.as_object()));
+    begin_round(client, std::move(operations));
   }
   const std::int64_t all = std::ssize(client.unfinished);
   continue_round(draft, client, draft.one_in(2) ? all : draft.between(1, all));
+}
+
+void take_step(Draft& draft, DrawnClient& client) {
+  if (client.unfinished.empty()) begin_round(client, client.row->round(draft, client));
+  continue_round(draft, client, 1);
 }
 
 void finish_clients(Draft& draft) {
@@ -513,8 +524,7 @@ void finish_clients(Draft& draft) {
   if (is_compacted) let_cleaner_finish(draft, draft.first_place());
   // A new subscription gets all that is left, with the schema of each message.
   object options{{"topic", draft.places.front().first}, {"subscription", "late"}};
-  if (has_round(draft, round_of_compaction) || (is_compacted && draft.one_in(2)))
-    options["read_compacted"] = true;
+  if (draft.has_pulsar_compaction || (is_compacted && draft.one_in(2))) options["read_compacted"] = true;
   if (has_round(draft, round_of_schema_user)) options["schema"].emplace_object()["type"] = "AUTO_CONSUME";
   draft.in_background({{"do", "add_client"}, {"name", "late"}, {"pulsar_consumer", std::move(options)}});
 }

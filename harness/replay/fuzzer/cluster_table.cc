@@ -113,13 +113,10 @@ void shorten_sessions(Draft& draft) {
 
 // The cluster starts with a fault in its activation barrier.
 void start_cluster(Draft& draft) {
-  const std::string point = draft.word_of(
-      "activation.validated activation.connected controller.activation.snapshot activation.prepared "
-      "controller.activation.write activation.active activation.read activation.verified");
-  draft.try_to({{"do", "add_rule"},
-                {"point", point},
-                {"action", draft.word_of("crash hold")},
-                {"nth", draft.between(1, 2)}});
+  object rule = draw_rule(draft, "activation. activation. activation. controller.activation.",
+                          draft.word_of("crash hold"));
+  rule["nth"] = draft.between(1, 2);
+  draft.try_to(std::move(rule));
   const std::int64_t controller_before = draft.broker();
   for (std::int64_t broker = 1; broker <= Draft::kBrokers; ++broker) {
     if (broker == controller_before) draft.add({{"do", "restart_controller"}});

@@ -38,7 +38,9 @@ object draw_minority(Draft& draft) {
   object down;
   if (draft.one_in(3)) down["silent"] = true;
   if (!draft.one_in(5)) down["broker"] = array(1, draft.broker());
-  if (options.bookies > 2 && !draft.one_in(4)) down["bookie"] = array(1, draft.between(1, options.bookies));
+  // The others must be a write quorum and have every entry, or the judge would start this one too.
+  if (options.bookies > std::max(2, options.write_quorum) && options.ack_quorum > 1)
+    down["bookie"] = array(1, draft.has_wiped_bookie ? 1 : draft.between(1, options.bookies));
   if (options.controllers > 2 && !draft.one_in(4))
     down["controller"] = array(1, controller::kFirstControllerId + draft.between(0, options.controllers - 1));
   return down;
@@ -104,8 +106,10 @@ bool Draft::has(Needs needs) const {
       return has_members && !is_replicated;
     case Needs::share_group:
       return has_share_group;
-    case Needs::no_share_group:
-      return !has_share_group;
+    case Needs::transactions:
+      return has_transactions;
+    case Needs::pulsar_compaction:
+      return has_pulsar_compaction;
     case Needs::nothing:
       break;
   }

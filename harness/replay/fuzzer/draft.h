@@ -32,7 +32,8 @@ enum class Needs : std::uint8_t {
   registry,
   members_on_shared_log,
   share_group,
-  no_share_group
+  transactions,
+  pulsar_compaction
 };
 
 struct ClientRow {
@@ -106,6 +107,8 @@ struct Draft {
   bool has_pulsar = false;
   bool has_pulsar_schemas = false;
   bool has_registry = false;
+  bool has_pulsar_compaction = false;
+  bool has_transactions = false;
   bool has_members = false;
   bool has_share_group = false;
   bool permits_losses = false;      // Otherwise the faults stay within what Kafka promises to survive.
@@ -125,6 +128,7 @@ struct Draft {
   std::vector<const FaultRow*> fault_rows{};
   std::deque<DrawnClient> clients{};
   std::set<std::string> side_topics{};  // Faults create and delete these.
+  bool has_wiped_bookie = false;
   int open_faults = 0;
 };
 
@@ -137,10 +141,12 @@ void add_drawn_client(Draft& draft, const ClientRow& row);
 // The client does a whole round at once. If it is a Kafka producer, it gives up each request after
 // `patience_ms`.
 void add_hasty_client(Draft& draft, const ClientRow& row, std::int64_t patience_ms);
-// The new client has the group, the transactional id or the subscription of the other.
-void add_successor(Draft& draft, const DrawnClient& other);
 // The client does some rounds, or a part of one.
 void take_turn(Draft& draft, DrawnClient& client);
+// The client does the next operation of its round, and no more.
+void take_step(Draft& draft, DrawnClient& client);
+// The new client has the group, the transactional id or the subscription of the other.
+void add_successor(Draft& draft, const DrawnClient& other, void (*begin)(Draft&, DrawnClient&) = take_turn);
 void finish_clients(Draft& draft);
 
 // request_table.cc: these return one call.

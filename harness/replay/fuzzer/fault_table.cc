@@ -174,14 +174,20 @@ void interrupt_controller(Draft& draft) {
 // Nothing replicates entries again, so only one bookie ever loses them, and only if another has a copy.
 void interrupt_bookie(Draft& draft) {
   const std::int64_t bookie = draft.between(1, draft.plan.options.bookies);
-  for_a_while(draft,
-              {{"do", "crash_bookie"},
-               {"bookie", bookie},
-               {"lose_data", bookie == 1 && draft.plan.options.ack_quorum > 1}},
+  const bool wipes = bookie == 1 && draft.plan.options.ack_quorum > 1;
+  if (wipes) draft.has_wiped_bookie = true;
+  for_a_while(draft, {{"do", "crash_bookie"}, {"bookie", bookie}, {"lose_data", wipes}},
               {{"do", "restart_bookie"}, {"bookie", bookie}});
 }
 
 // --- clients ---
+
+// Mostly returns a client that has a group or a transactional id, whichever is asked for.
+DrawnClient& client_with(Draft& draft, std::string DrawnClient::*key) {
+  const auto found =
+      std::ranges::find_if(draft.clients, [key](const DrawnClient& one) { return !(one.*key).empty(); });
+  return found == draft.clients.end() || draft.one_in(4) ? draft.any(draft.clients) : *found;
+}
 
 void expire_client(Draft& draft, const DrawnClient& client) {
   if (!client.group.empty())
@@ -191,8 +197,7 @@ void expire_client(Draft& draft, const DrawnClient& client) {
 }
 
 // What a broker has begun for a client ends after the client's timeout or expiry, or under the next leader.
-void overtake_request(Draft& draft) {
-  const ClientRow& row = *draft.any(draft.client_rows);
+void overtake_request_of(Draft& draft, const ClientRow& row) {
   object rule = draw_rule(draft, row.windows, "delay");
   const std::int64_t delay_ms = draft.between(200, 1'500);
   rule["delay_ms"] = delay_ms;
@@ -218,6 +223,14 @@ void overtake_request(Draft& draft) {
   }
 }
 
+void overtake_request(Draft& draft) {
+  overtake_request_of(draft, *draft.any(draft.client_rows));
+}
+
+void overtake_transaction(Draft& draft) {
+  overtake_request_of(draft, *client_with(draft, &DrawnClient::transactional_id).row);
+}
+
 void make_zombie(Draft& draft) {
   DrawnClient& client = draft.any(draft.clients);
   take_turn(draft, client);
@@ -232,10 +245,7 @@ void make_zombie(Draft& draft) {
 
 // Two clients take themselves for the same one, mostly with one transactional id.
 void add_rival(Draft& draft) {
-  const auto producer = std::ranges::find_if(
-      draft.clients, [](const DrawnClient& one) { return !one.transactional_id.empty(); });
-  DrawnClient& client =
-      producer == draft.clients.end() || draft.one_in(4) ? draft.any(draft.clients) : *producer;
+  DrawnClient& client = client_with(draft, &DrawnClient::transactional_id);
   add_successor(draft, client);
   for (std::int64_t left = draft.between(3, 8); left > 0; --left) {
     draft.pass(1, 400);
@@ -253,12 +263,22 @@ void end_client(Draft& draft) {
   if (!draft.one_in(4)) add_successor(draft, client);
 }
 
+// Each successor dies early in its work too, as with an input that crashes its application.
+void crash_in_a_loop(Draft& draft) {
+  const DrawnClient* client = &client_with(draft, &DrawnClient::group);
+  for (std::int64_t left = draft.between(2, 4); left > 0; --left) {
+    draft.try_to({{"do", "remove_client"}, {"client", client->name}});
+    add_successor(draft, *client, take_step);
+    client = &draft.clients.back();
+    if (draft.one_in(3)) take_step(draft, draft.clients.back());
+    take_turn(draft, draft.clients.front());
+    draft.pass(100, 1'200);
+  }
+}
+
 // The session, the locks and the transaction of a dead client expire while nothing can be stored.
 void end_client_in_outage(Draft& draft) {
-  const auto member =
-      std::ranges::find_if(draft.clients, [](const DrawnClient& one) { return !one.group.empty(); });
-  const DrawnClient& client =
-      member == draft.clients.end() || draft.one_in(4) ? draft.any(draft.clients) : *member;
+  const DrawnClient& client = client_with(draft, &DrawnClient::group);
   draft.pass(100, 500);
   draft.try_to({{"do", "remove_client"}, {"client", client.name}});
   draft.try_to(
@@ -374,6 +394,15 @@ void elect_uncleanly(Draft& draft) {
   draft.in_background({{"do", "elect_leader"}, {"topic", draft.place().first}, {"unclean", true}});
 }
 
+// A reset has something to delete only after the clients have worked.
+void reset_cluster(Draft& draft) {
+  for (DrawnClient& client : draft.clients) {
+    take_turn(draft, client);
+    draft.pass(1, 200);
+  }
+  draft.add({{"do", "reset"}});
+}
+
 constexpr auto kFaultRows = std::to_array<FaultRow>({
     {8, Needs::nothing, [](Draft& draft) { add_drawn_rule(draft); }},
     {5, Needs::nothing, [](Draft& draft) { add_counted_rule(draft, draw_storage_rule(draft)); }},
@@ -395,6 +424,7 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
     {4, Needs::nothing, depose_unawares},
     {12, Needs::nothing, overtake_request},
     {15, Needs::pulsar, overtake_request},
+    {12, Needs::transactions, overtake_transaction},
     {5, Needs::nothing, cut_broker_link},
     {1, Needs::nothing, cut_controller_link},
     {3, Needs::nothing, interrupt_controller},
@@ -411,9 +441,12 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
     {3, Needs::nothing, [](Draft& draft) { expire_client(draft, draft.any(draft.clients)); }},
     {8, Needs::nothing, make_zombie},
     {6, Needs::nothing, end_client},
+    {3, Needs::nothing, crash_in_a_loop},
+    {15, Needs::share_group, crash_in_a_loop},
     {1, Needs::shared_log, end_client_in_outage},
     {15, Needs::members_on_shared_log, end_client_in_outage},
-    {6, Needs::nothing, update_feature},
+    {2, Needs::nothing, update_feature},
+    {10, Needs::transactions, update_feature},
     {1, Needs::nothing, unregister_broker},
     {2, Needs::nothing, add_partition},
     {3, Needs::nothing, reassign_partition},
@@ -422,10 +455,8 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
     {3, Needs::nothing, trim_log},
     {4, Needs::nothing, compact_internal_topics},
     {1, Needs::shared_log, change_capabilities},
-    {2, Needs::nothing,
-     [](Draft& draft) {
-       draft.add({{"do", "reset"}});
-     }},
+    {2, Needs::nothing, reset_cluster},
+    {12, Needs::pulsar_compaction, reset_cluster},
 });
 
 }  // namespace

@@ -54,16 +54,16 @@ constexpr auto kKafkaRequestRows = std::to_array<KafkaRequestRow>({
     {1, Needs::nothing, "ShareGroupDescribe", 1, 1, Addressee::group, R"({"groupIds":["$G"]})"},
     {1, Needs::nothing, "DescribeShareGroupOffsets", 0, 1, Addressee::group,
      R"({"groups":[{"groupId":"$G","topics":null}]})"},
-    {2, Needs::no_share_group, "DescribeShareGroupOffsets", 0, 1, Addressee::group,
+    {2, Needs::nothing, "DescribeShareGroupOffsets", 0, 1, Addressee::group,
      R"({"groups":[{"groupId":"$G","topics":null}]})", "idle"},
     {1, Needs::nothing, "OffsetDelete", 0, 0, Addressee::group,
      R"({"groupId":"$G","topics":[{"name":"$T","partitions":[{"partitionIndex":$P}]}]})", "ledger"},
-    {1, Needs::no_share_group, "DeleteGroups", 0, 2, Addressee::group, R"({"groupsNames":["$G"]})", "ledger"},
-    {2, Needs::no_share_group, "AlterShareGroupOffsets", 0, 0, Addressee::group,
+    {1, Needs::nothing, "DeleteGroups", 0, 2, Addressee::group, R"({"groupsNames":["$G"]})", "ledger"},
+    {2, Needs::nothing, "AlterShareGroupOffsets", 0, 0, Addressee::group,
      R"({"groupId":"$G","topics":[{"topicName":"$T","partitions":[)"
      R"({"partitionIndex":$P,"startOffset":$N}]}]})",
      "idle"},
-    {1, Needs::no_share_group, "DeleteShareGroupOffsets", 0, 0, Addressee::group,
+    {1, Needs::nothing, "DeleteShareGroupOffsets", 0, 0, Addressee::group,
      R"({"groupId":"$G","topics":[{"topicName":"$T"}]})", "idle"},
 });
 
