@@ -16,7 +16,8 @@ def ask():
 def control(name, **fields):
     address, body = os.environ["WAVETANK_CONTROL"][7:], json.dumps(fields)
     with socket.create_connection(address.split(":")) as link:
-        link.send(f"POST /v1/commands/{name} HTTP/1.1\\r\\nHost: {address}\\r\\nContent-Length: {len(body)}\\r\\n\\r\\n{body}".encode())
+        link.send(f"POST /v1/commands/{name} HTTP/1.1\\r\\nHost: {address}\\r\\n"
+                  f"Content-Length: {len(body)}\\r\\n\\r\\n{body}".encode())
         assert link.recv(9999).startswith(b"HTTP/1.1 20")
 """.replace("METADATA", METADATA)
 

@@ -20,7 +20,8 @@ def python(code):
 def python_with_pytest():
     sys.path.append(str(HERE.parent / "interop"))
     import clients
-    return clients.Python(str(HERE), "confluent-kafka", "pulsar-client", "pytest", "hypothesis").prepare("deterministic")[0]
+    python = clients.Python(str(HERE), "confluent-kafka", "pulsar-client", "pytest", "hypothesis")
+    return python.prepare("deterministic")[0]
 
 
 class Inside(unittest.TestCase):

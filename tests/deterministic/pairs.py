@@ -151,7 +151,7 @@ def bridge(config, url, count, bug):
                 continue
             if bug:
                 done = []
-                shipments.send_async(order.value(), lambda *_: done.append(1))
+                shipments.send_async(order.value(), lambda *_, done=done: done.append(1))
                 while not done:
                     time.sleep(0.05)
             else:

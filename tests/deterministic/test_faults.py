@@ -71,7 +71,8 @@ class Command(Search):
             os.mkdir('old'); os.symlink('log', 'link'); open('big', 'wb').write(bytes(5 << 20))
             for file in files: file.write(b'a')
             ask(); ask()
-            for file in files: assert file.write(b'b') and file.seek(0) == 0 and file.read() == b'ab' and file.write(b'c')
+            for file in files:
+                assert file.write(b'b') and file.seek(0) == 0 and file.read() == b'ab' and file.write(b'c')
             with open('big', 'rb+') as big: assert big.read(1) != b'x' and big.seek(0) == 0 and big.write(b'x')
             os.rmdir('old'); os.mkdir('new'); os.remove('link'); os.rename('log', 'new/log')
         """), "--jobs=1", code=0)
@@ -110,8 +111,9 @@ class Command(Search):
 
     def test_interrupt_reports_what_was_found(self):
         command = self.script("assert ask()\nif not ask():\n    while True: pass")
-        with subprocess.Popen([PROGRAM, "test", DATE, "--faults", "--jobs=1", "--", *command], cwd=self.folder, text=True,
-                              env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as search:
+        with subprocess.Popen([PROGRAM, "test", DATE, "--faults", "--jobs=1", "--", *command],
+                              cwd=self.folder, text=True, env=self.environment,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as search:
             next(line for line in search.stdout if line.startswith("seen"))
             search.send_signal(signal.SIGINT)
             self.assertRegex(search.stdout.read(), f"(?s)Fault: +{LOST} #1.*1 left untried")
@@ -164,7 +166,8 @@ class Frameworks(Search):
 
     def test_catch2(self):
         self.write(endings.CATCH2)
-        self.outside("sh", "-c", "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
+        self.outside("sh", "-c",
+                     "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
         self.check_endings("./shop", "-r", "compact", "[till],[shop]", rule="tank.on(")
 
     def test_go(self):

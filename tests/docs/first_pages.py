@@ -1,4 +1,4 @@
-"""Pastes the samples of the README, "Ways to test" and "A test under faults" into empty folders. examples.py runs them."""
+"""Pastes the samples of the README, "Ways to test" and "A test under faults" into empty folders, for examples.py."""
 import re
 import shutil
 

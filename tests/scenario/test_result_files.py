@@ -60,7 +60,8 @@ class Gaps(unittest.TestCase):
 
     def test_a_merge_adds_the_coincidences(self):
         parts = [shard(0, coincidences={"a": 1}), shard(1, coincidences={"a": 1, "b": 1})]
-        self.assertEqual(json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout)["coincidences"], {"a": 2, "b": 1})
+        self.assertEqual(json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout)["coincidences"],
+                         {"a": 2, "b": 1})
         self.assertIn("2 pairs of an unfinished operation", on_file(parts, "fuzz", "--merge").stderr)
 
     def test_a_merge_refuses_impossible_counts(self):

@@ -3,7 +3,7 @@ import js from '@eslint/js';
 import globals from 'globals';
 import typescript from 'typescript-eslint';
 
-const pages = ['harness/**/*.js'];
+const pages = ['harness/!(test_command)/**/*.js', 'harness/*.js'];
 
 export default [
   js.configs.recommended,

@@ -22,14 +22,14 @@ def eslint(workspace: Workspace, names: list[str]) -> list[str]:
 
 
 def tsc(workspace: Workspace, names: list[str]) -> list[str]:
-    """Checks each folder as one program: a web page below harness/, and a Node program anywhere else."""
+    """Checks each folder as one program: a web page below harness/, except the probes, or else a Node program."""
     modules = workspace.node_tools() / "node_modules"
     folders: dict[Path, list[str]] = defaultdict(list)
     for name in names:
         folders[Path(name).parent].append(name)
     findings = []
     for folder, members in folders.items():
-        if folder.parts[:1] == ("harness",):
+        if folder.parts[:1] == ("harness",) and folder.name != "probes":
             # The scripts of a page use each other's names without importing them.
             scripts = (str(folder / path.name) for path in (workspace.root / folder).glob("*.js"))
             program = ["--lib", "es2023,dom,dom.iterable", "--typeRoots", str(workspace.new_folder()),

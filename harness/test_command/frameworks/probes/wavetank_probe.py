@@ -47,7 +47,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None, A
         items[:] = chosen
         gc.freeze()  # Collecting the modules at the exit would take half the time of a short test.
     for item in items:
-        _tell(name=item.nodeid, ending="absent", selector=[str(getattr(item, "path", None) or item.fspath), item.nodeid])
+        _tell(name=item.nodeid, ending="absent",
+              selector=[str(getattr(item, "path", None) or item.fspath), item.nodeid])
 
 
 def _watch_requests(sender: str) -> Generator[None, Any, None]:
@@ -72,7 +73,8 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, None]:
     file = item.nodeid.partition("::")[0]
     _tell(name=item.nodeid, ending="unfinished")
     yield from _watch_requests(file)
-    _tell(name=item.nodeid, ending="unfinished", requests=bool(_senders & {"", file, *getattr(item, "fixturenames", ())}))
+    _tell(name=item.nodeid, ending="unfinished",
+          requests=bool(_senders & {"", file, *getattr(item, "fixturenames", ())}))
 
 
 def _assertion_in(error: BaseException | None, depth: int = 0) -> BaseException | None:
