@@ -1,5 +1,8 @@
 """What the tests of this folder share."""
+import contextlib
 import os
+import re
+import select
 import subprocess
 import sys
 import tempfile
@@ -47,6 +50,17 @@ class Inside(unittest.TestCase):
 
     def inside(self, command, *options, **expected):
         return self.outside(PROGRAM, "test", DATE, *options, "--", *command, **expected)
+
+    def use_own_gradle_home(self):
+        self.environment["GRADLE_USER_HOME"] = str(self.folder / "home")
+        self.addCleanup(self.stop_gradle)
+
+    def stop_gradle(self):
+        """A daemon still writes to its home after `--stop` has returned."""
+        self.outside("gradle", "--stop")
+        for log in self.folder.glob("home/daemon/*/daemon-*.out.log"):
+            with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(int(re.search("[0-9]+", log.name)[0]))) as daemon:
+                select.select([daemon], [], [], 60)
 
     def repeat(self, output, code):
         [line] = [line for line in output.splitlines() if line.startswith("Repeat: ")]

@@ -122,8 +122,7 @@ class Gradle(Runners):
         super().setUp()
         self.write(projects.JAVA)
         self.outside("mvn", "-B", "-q", "test")  # That fills the repository which Gradle reads.
-        self.environment["GRADLE_USER_HOME"] = str(self.folder / "home")
-        self.addCleanup(self.outside, "gradle", "--stop")
+        self.use_own_gradle_home()
 
     def test_row(self):
         self.check_row("gradle", "--offline", "test")
