@@ -46,6 +46,7 @@ AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& fa
 std::optional<std::uint64_t> TestRunner::seed_that_fails_alike(const Target& target,
                                                                const std::string& cause) const {
   constexpr std::uint64_t kOtherSeeds = 4;
+  if (target.part.is_marked) return std::nullopt;
   for (std::uint64_t further = 1; further <= kOtherSeeds && ending_signal() == 0; ++further) {
     const std::string file =
         run_.folder / absl::StrCat("ending-", target.test - suite_.tests().data(), "-", further);
@@ -84,7 +85,7 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
     outcome.steps = "The search restarts the broker after a second.";
   outcome.recording = run_.folder / absl::StrCat(job.run, ".wtj");
   if (::rename(cluster.recording.c_str(), outcome.recording.c_str()) != 0) outcome.recording.clear();
-  if (const auto seed = target.part.is_marked ? std::nullopt : seed_that_fails_alike(target, verdict.cause)) {
+  if (const std::optional<std::uint64_t> seed = seed_that_fails_alike(target, verdict.cause)) {
     verdict.kind = VerdictKind::unexplained;
     verdict.cause = absl::StrCat("a flaky test failed as it does without faults under seed ", *seed);
   } else if (test.program == nullptr) {
