@@ -27,35 +27,6 @@ constexpr auto kFlagsWithResume = std::to_array<std::string_view>(
      "--tls-client-auth", "--port",        "--pulsar-port",   "--admin-port",
      "--registry-port",   "--exempt-peer", "--exempt-process"});
 
-// Reads "12.5", "12.5s", "500ms", "2m" or "1h" without floating point, which would round some milliseconds
-// down.
-std::optional<DurationNs> duration_in(std::string_view text) {
-  constexpr std::int64_t kMostUnits = 1'000'000'000;
-  DurationNs unit_ns = kSecond_ns;
-  for (const auto& [suffix, its_ns] : {std::pair<std::string_view, DurationNs>("ms", kMillisecond_ns),
-                                       {"s", kSecond_ns},
-                                       {"m", kMinute_ns},
-                                       {"h", 60 * kMinute_ns}}) {
-    if (!text.ends_with(suffix)) continue;
-    text.remove_suffix(suffix.size());
-    unit_ns = its_ns;
-    break;
-  }
-  const std::string_view whole = text.substr(0, text.find('.'));
-  std::int64_t units = 0;
-  const auto [end, error] = std::from_chars(whole.data(), whole.data() + whole.size(), units);
-  if (error != std::errc() || end != whole.data() + whole.size() || whole.starts_with('-'))
-    return std::nullopt;
-  if (units > kMostUnits || units >= kNever_ns / unit_ns) return kNever_ns;
-  DurationNs total_ns = units * unit_ns;
-  for (const char digit : text.substr(std::min(whole.size() + 1, text.size()))) {
-    if (digit < '0' || digit > '9') return std::nullopt;
-    unit_ns /= 10;
-    total_ns += (digit - '0') * unit_ns;
-  }
-  return total_ns;
-}
-
 // Also reads the times that the pages print: "0:01.5", "01:02:03" and "2 d 01:02:03".
 std::optional<DurationNs> timeline_time_in(std::string_view text) {
   if (text.find(':') == std::string_view::npos) return duration_in(text);
@@ -94,6 +65,33 @@ Status check_inputs_survive(const CLI::App& serve) {
 }
 
 }  // namespace
+
+std::optional<DurationNs> duration_in(std::string_view text) {
+  constexpr std::int64_t kMostUnits = 1'000'000'000;
+  DurationNs unit_ns = kSecond_ns;
+  for (const auto& [suffix, its_ns] : {std::pair<std::string_view, DurationNs>("ms", kMillisecond_ns),
+                                       {"s", kSecond_ns},
+                                       {"m", kMinute_ns},
+                                       {"h", 60 * kMinute_ns}}) {
+    if (!text.ends_with(suffix)) continue;
+    text.remove_suffix(suffix.size());
+    unit_ns = its_ns;
+    break;
+  }
+  const std::string_view whole = text.substr(0, text.find('.'));
+  std::int64_t units = 0;
+  const auto [end, error] = std::from_chars(whole.data(), whole.data() + whole.size(), units);
+  if (error != std::errc() || end != whole.data() + whole.size() || whole.starts_with('-'))
+    return std::nullopt;
+  if (units > kMostUnits || units >= kNever_ns / unit_ns) return kNever_ns;
+  DurationNs total_ns = units * unit_ns;
+  for (const char digit : text.substr(std::min(whole.size() + 1, text.size()))) {
+    if (digit < '0' || digit > '9') return std::nullopt;
+    unit_ns /= 10;
+    total_ns += (digit - '0') * unit_ns;
+  }
+  return total_ns;
+}
 
 void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& resume) {
   serve.option_defaults()->group("Data");

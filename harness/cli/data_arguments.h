@@ -7,6 +7,10 @@
 
 namespace wt::harness::cli {
 
+// Reads "12.5", "12.5s", "500ms", "2m" or "1h" without floating point, which would round some milliseconds
+// down.
+std::optional<DurationNs> duration_in(std::string_view text);
+
 void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& resume);
 // Call it after parsing. It rejects the flags that a recording or a stopped cluster rules out.
 Status check_data_options(const CLI::App& serve, const DataArguments& data, ResumeArguments& resume);

@@ -23,6 +23,7 @@
 #include "harness/host/system/memory.h"
 #include "harness/host/system/shared_clock.h"
 #include "harness/host/system/signals.h"
+#include "harness/host/system/test_run.h"
 #include "harness/host/system/this_process.h"
 
 namespace wt::harness::cli {
@@ -174,7 +175,9 @@ int serve(const ServeArguments& arguments) {
   if (!started.ok()) return refuse_start(started.status());
   Session& session = **started;
   SessionBackend backend(session);  // Its timeline begins with the topics, or with the recorded run.
-  if (resumption) backend.follow_requests();
+  // A fixture shows the timeline of a failed test, but a command has none.
+  const bool explains_failure = is_in_test_run() && !arguments.command.empty() && !arguments.follow;
+  if (resumption || explains_failure) backend.follow_requests();
   const Status filled = resumption ? resume_session(session, *std::exchange(resumption, std::nullopt))
                                    : data->fill(executor_of(session), poster_of(session), arguments.topics);
   if (!filled.ok()) return refuse_start(filled);
@@ -221,6 +224,8 @@ int serve(const ServeArguments& arguments) {
   Status saved;
   const bool fine = wait_for_end(session, over, [&] {
     agent->wait_for_ending();
+    if (explains_failure && child->exit_code().value_or(0) != 0)
+      std::fprintf(stderr, "wavetank: %s\n%s", kTimelineBelowServe, backend.story().c_str());
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
     // The command can still commit and leave its groups, whose members the next start would wait for.
     if (child && !arguments.data.file.empty()) child->end();

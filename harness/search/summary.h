@@ -70,6 +70,7 @@ std::string introduction_text(const Summary& summary, bool all_limits = false);
 std::vector<std::string> changed_writes(const Outcome& outcome);
 // The indented lines between the sentence of a finding and those that say how to repeat it.
 std::string finding_evidence(const Finding& finding, const Summary& summary);
+std::string finding_text(const Finding& finding, const Summary& summary);
 // The notes, and what was not judged, does not apply or cannot be seen.
 std::string remarks_text(const Summary& summary);
 std::string doubts_text(const Summary& summary);

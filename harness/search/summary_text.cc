@@ -33,6 +33,7 @@ std::string labelled_lines(const std::string& label, const std::string& text) {
 }
 
 std::string only_option(const Outcome& outcome, const Summary& summary) {
+  if (summary.is_of_tests() && outcome.fault.empty()) return summary.repeat_head + summary.repeat_tail;
   if (summary.is_of_tests())
     return summary.repeat_head + " --only " + shell_quoted(outcome.fault) + summary.repeat_tail;
   if (summary.language == "cpp" && !summary.virtual_time)
@@ -102,41 +103,6 @@ std::string evidence_text(const Outcome& outcome) {
   for (const std::string& line : outcome.differences) text += indented(line);
   for (const std::string& line : outcome.output) text += indented("| " + line);
   return text;
-}
-
-std::string finding_text(const Finding& finding, const Summary& summary) {
-  const Outcome& example = finding.example;
-  const Verdict& verdict = example.verdict;
-  const std::string name = oracle::verdict_name(verdict.kind);
-  const std::string label = counts(finding) ? absl::AsciiStrToUpper(name) : name;
-  const std::string repeat =
-      indented("Repeat:   " + only_option(example, summary) +
-               (example.input.empty() ? "" : " --load " + shell_quoted(example.input)));
-  if (!verdict.known_defect.empty()) {
-    return labelled("client", name + ": A defect of the client library is the cause. " + verdict.sentence) +
-           indented("This is a documented defect: " + verdict.known_defect + ".") + repeat;
-  }
-  std::string text = (summary.virtual_time ? headline(label, verdict) : labelled(label, verdict.sentence)) +
-                     finding_evidence(finding, summary);
-  const std::optional<VerdictKind> note = oracle::verdict_from_name(verdict.cause);
-  // A test that fails after a redelivery may have seen a double effect, which no topic shows.
-  if (verdict.kind == VerdictKind::test_fails &&
-      (note == VerdictKind::surfaced || note == VerdictKind::forced))
-    text += indented("Accept:   --allow " + verdict.cause +
-                     ", if the test demands more than the service promises");
-  text += repeat;
-  for (const json::value& rule : example.rules)
-    text += indented("Rule:     " + (summary.is_of_tests() ? rule_text(rule, example.language, "tank")
-                                                           : rule_text(rule, summary.language)));
-  if (!example.steps.empty()) text += indented("Then:     " + example.steps);
-  if (example.recording.empty()) return text;
-  text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +
-                   example.recording);
-  if (!example.log.empty()) text += indented("Log:      " + example.log);
-  if (summary.is_of_tests()) return text;
-  // The brokers of a run without sockets have advertised these ports, so only they repeat its responses.
-  const char* const ports = summary.virtual_time ? " --port 9092 --pulsar-port 6650 --admin-port 8080" : "";
-  return text + indented("Resume:   " + resume_command(example.recording) + ports);
 }
 
 std::string acceptance_of(const Verdict& verdict, const Summary& summary) {
@@ -383,6 +349,41 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
       finding, example.course.empty() ? SIZE_MAX : kMostFindingLines - std::min(used, kMostFindingLines));
   for (const std::string& proposal : example.proposals) text += indented(proposal);
   return text;
+}
+
+std::string finding_text(const Finding& finding, const Summary& summary) {
+  const Outcome& example = finding.example;
+  const Verdict& verdict = example.verdict;
+  const std::string name = oracle::verdict_name(verdict.kind);
+  const std::string label = counts(finding) ? absl::AsciiStrToUpper(name) : name;
+  const std::string repeat =
+      indented("Repeat:   " + only_option(example, summary) +
+               (example.input.empty() ? "" : " --load " + shell_quoted(example.input)));
+  if (!verdict.known_defect.empty()) {
+    return labelled("client", name + ": A defect of the client library is the cause. " + verdict.sentence) +
+           indented("This is a documented defect: " + verdict.known_defect + ".") + repeat;
+  }
+  std::string text = (summary.virtual_time ? headline(label, verdict) : labelled(label, verdict.sentence)) +
+                     finding_evidence(finding, summary);
+  const std::optional<VerdictKind> note = oracle::verdict_from_name(verdict.cause);
+  // A test that fails after a redelivery may have seen a double effect, which no topic shows.
+  if (verdict.kind == VerdictKind::test_fails &&
+      (note == VerdictKind::surfaced || note == VerdictKind::forced))
+    text += indented("Accept:   --allow " + verdict.cause +
+                     ", if the test demands more than the service promises");
+  text += repeat;
+  for (const json::value& rule : example.rules)
+    text += indented("Rule:     " + (summary.is_of_tests() ? rule_text(rule, example.language, "tank")
+                                                           : rule_text(rule, summary.language)));
+  if (!example.steps.empty()) text += indented("Then:     " + example.steps);
+  if (example.recording.empty()) return text;
+  text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +
+                   example.recording);
+  if (!example.log.empty()) text += indented("Log:      " + example.log);
+  if (summary.is_of_tests()) return text;
+  // The brokers of a run without sockets have advertised these ports, so only they repeat its responses.
+  const char* const ports = summary.virtual_time ? " --port 9092 --pulsar-port 6650 --admin-port 8080" : "";
+  return text + indented("Resume:   " + resume_command(example.recording) + ports);
 }
 
 std::string remarks_text(const Summary& summary) {

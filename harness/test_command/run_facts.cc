@@ -16,6 +16,7 @@ enum FactTag : char {
   tag_requests = 'r',
   tag_warning = 'w',
   tag_cluster_warning = 'k',
+  tag_note = 'f',
   tag_new_file = 'n',
   tag_old_file = 'o'
 };
@@ -36,6 +37,12 @@ void RunFacts::add_real_file(const std::string& path, bool is_new) {
                 [](const auto& file) { return file.second && ::access(file.first.c_str(), F_OK) != 0; });
 }
 
+std::vector<std::string> RunFacts::shown_notes() const {
+  constexpr std::size_t kMaxShown = 3;
+  return {notes.begin(),
+          std::next(notes.begin(), static_cast<std::ptrdiff_t>(std::min(notes.size(), kMaxShown)))};
+}
+
 void RunFacts::save(const std::filesystem::path& folder) const {
   std::ofstream file(folder / (std::to_string(::getpid()) + ".facts"), std::ios::app);
   const auto write = [&file](FactTag tag, const std::string& text) { file.put(tag) << text << '\0'; };
@@ -43,6 +50,7 @@ void RunFacts::save(const std::filesystem::path& folder) const {
   write(tag_requests, std::to_string(requests));
   for (const std::string& warning : warnings) write(tag_warning, warning);
   for (const std::string& warning : cluster_warnings) write(tag_cluster_warning, warning);
+  for (const std::string& note : notes) write(tag_note, note);
   for (const auto& [path, is_new] : real_files) write(is_new ? tag_new_file : tag_old_file, path);
   if (!file.flush()) process::throw_system_problem("writing a temporary file", errno);
 }
@@ -59,6 +67,7 @@ RunFacts RunFacts::sum_in(const std::filesystem::path& folder) {
       if (tag == tag_requests) sum.requests += std::stoll(text);
       if (tag == tag_warning) sum.warnings.insert(text);
       if (tag == tag_cluster_warning) sum.cluster_warnings.insert(text);
+      if (tag == tag_note) sum.notes.insert(text);
       if (tag == tag_new_file || tag == tag_old_file) sum.add_real_file(text, tag == tag_new_file);
     }
   }

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace wt::harness::launch {
 
@@ -18,10 +19,13 @@ struct RunFacts {
   std::int64_t requests = 0;
   std::set<std::string> warnings{};
   std::set<std::string>
-      cluster_warnings{};  // The clusters have printed these, so only a sweep does so again.
+      cluster_warnings{};         // The clusters have printed these, so only a sweep does so again.
+  std::set<std::string> notes{};  // Only the report of a failure has these.
   RealFiles real_files{};
 
   void add_real_file(const std::string& path, bool is_new);
+  // Returns the first few.
+  std::vector<std::string> shown_notes() const;
   // Adds them to the folder, or throws a process::Problem.
   void save(const std::filesystem::path& folder) const;
   static RunFacts sum_in(const std::filesystem::path& folder);

@@ -18,21 +18,16 @@
 #include "harness/process/supervisor/problem.h"
 #include "harness/test_command/run_apart.h"
 #include "harness/test_command/run_files.h"
-#include "harness/test_command/sweep_tally.h"
 #include "harness/test_command/test_terminal.h"
+#include "harness/test_command/watched_run.h"
 
 namespace wt::harness::launch {
 namespace {
 
-TestRun with_seed(TestRun run, std::uint64_t seed) {
-  run.seed = seed;
-  run.folder.replace_filename(std::to_string(seed));
-  return run;
-}
-
 // A worker's result is the exit code, or what has kept the seed from running.
-WorkerPool::Value result_of_seed(const TestRun& run) {
+WorkerPool::Value result_of_seed(const TestRun& run, const SeedSteps& steps) {
   try {
+    if (steps.prepare) steps.prepare(run);
     return run_apart(run);
   } catch (const process::Problem& problem) {
     return {{"check", problem.check}, {"what", problem.what}};
@@ -44,46 +39,6 @@ int exit_code_in(const WorkerPool::Value& result) {
   if (result.is_object())
     throw process::Problem{json_access::text_at(result, "check"), json_access::text_at(result, "what")};
   return result.to_number<int>();
-}
-
-// Returns the exit code of the lowest seed that has not passed, and leaves that seed in `run`.
-int try_seeds(TestRun& run, std::uint64_t count, std::size_t jobs, SweepTally& tally) {
-  using Clock = std::chrono::steady_clock;
-  const std::uint64_t first = run.seed;
-  const Clock::time_point began = Clock::now();
-  Clock::time_point told = began;
-  // A worker is forked for each seed, and so sees the run with that seed.
-  WorkerPool pool([&](const WorkerPool::Value&) { return result_of_seed(with_seed(run, run.seed)); },
-                  WorkerPool::Lifetime::one_request);
-  std::map<std::uint64_t, std::optional<int>> open;  // The exit codes of the seeds that have not passed.
-  tell_user(absl::StrCat("Trying the seeds ", first, " to ", first + count - 1, "."));
-  for (std::uint64_t passed = 0; passed < count;) {
-    // After a failure, only the lower seeds still matter.
-    for (; run.seed - first < count && open.size() < jobs && open.size() == pool.busy(); ++run.seed) {
-      if (!pool.start(run.seed, run.seed)) process::throw_system_problem("starting a process", errno);
-      open[run.seed] = std::nullopt;
-    }
-    if (const auto [lowest, code] = *open.begin(); ending_signal() != 0 || code) {
-      run = with_seed(run, lowest);
-      return ending_signal() != 0 ? 128 + ending_signal() : *code;
-    }
-    const std::optional<WorkerPool::Done> done = pool.wait();
-    if (!done) continue;
-    open[done->id] = exit_code_in(done->result);
-    if (open[done->id] != 0) continue;
-    open.erase(done->id);
-    const TestRun pass = with_seed(run, done->id);
-    tally.add_pass(RunFacts::sum_in(pass.folder), pass.output_file());
-    std::error_code ignored;
-    std::filesystem::remove_all(pass.folder, ignored);
-    if (++passed == count || Clock::now() - told < std::chrono::seconds(2)) continue;
-    told = Clock::now();
-    const auto left =
-        std::chrono::duration_cast<std::chrono::milliseconds>(told - began) / passed * (count - passed);
-    tell_user(absl::StrCat(passed, " of ", count, " seeds have passed. About ", left.count() / 1000 + 1,
-                           " s are left."));
-  }
-  return 0;
 }
 
 // Build tools print real durations, so a line that differs in more than its digits tells more.
@@ -107,9 +62,56 @@ std::string first_difference(const TestRun& first, const TestRun& second) {
   return found.empty() ? "Their output is the same." : found;
 }
 
+}  // namespace
+
+void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const SeedSteps& steps) {
+  using Clock = std::chrono::steady_clock;
+  constexpr std::size_t kMaxAheadOfEachJob = 4;
+  const Clock::time_point began = Clock::now();
+  Clock::time_point told = began;
+  const auto run_of = [&run](std::uint64_t index) {
+    return run.sibling(run.seed + index, std::to_string(run.seed + index));
+  };
+  const auto work = [&](const WorkerPool::Value& index) {
+    return result_of_seed(run_of(index.to_number<std::uint64_t>()), steps);
+  };
+  WorkerPool pool(work, WorkerPool::Lifetime::one_request);
+  std::map<std::uint64_t, int> codes;
+  tell_user(absl::StrCat("Trying the seeds ", run.seed, " to ", run.seed + count - 1, "."));
+  for (std::uint64_t started = 0, taken = 0; taken < count;) {
+    if (ending_signal() != 0) return static_cast<void>(steps.take(run_of(taken), 128 + ending_signal()));
+    if (const auto code = codes.extract(taken)) {
+      if (!steps.take(run_of(taken++), code.mapped())) return;
+      if (taken == count || Clock::now() - told < std::chrono::seconds(2)) continue;
+      told = Clock::now();
+      const auto left =
+          std::chrono::duration_cast<std::chrono::milliseconds>(told - began) / taken * (count - taken);
+      tell_user(absl::StrCat(taken, " of ", count, " seeds have run. About ", left.count() / 1000 + 1,
+                             " s are left."));
+    } else if (started < count && pool.busy() < jobs && started - taken < kMaxAheadOfEachJob * jobs) {
+      if (!pool.start(started, started)) process::throw_system_problem("starting a process", errno);
+      ++started;
+    } else if (const std::optional<WorkerPool::Done> done = pool.wait()) {
+      codes[done->id] = exit_code_in(done->result);
+    }
+  }
+}
+
+void report_failed_seed(const TestRun& run, std::uint64_t passed, SweepTally& tally) {
+  write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(run.output_file())));
+  const RunFacts facts = RunFacts::sum_in(run.folder);
+  for (const std::string& warning : facts.warnings) tally.warn_once(warning);
+  tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails", ", after ",
+                         counted(static_cast<std::int64_t>(passed), "seed"), " passed."));
+  if (ending_signal() != 0) return;
+  for (const std::string& note : facts.shown_notes()) tell_user("note: " + note);
+  name_real_files(list_real_files(facts.real_files), list_real_files(tally.real_files()));
+  keep_private_files(run);
+}
+
 void repeat_failure(const TestRun& run, int code) {
-  TestRun again = run;
-  again.folder.replace_filename("again");
+  const TestRun again = run.sibling(run.seed, "again");
+  if (const std::optional<RunPlan> plan = RunPlan::find_in(run.folder)) plan->save(again.folder);
   tell_user("Running that seed once more.");
   const int second_code = run_apart(again);
   if (ending_signal() != 0) return;
@@ -120,25 +122,26 @@ void repeat_failure(const TestRun& run, int code) {
                    code, ", and the second with ", second_code, ". ", first_difference(run, again)));
 }
 
-}  // namespace
-
 int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
-  const std::uint64_t first = run.seed;
+  const TestRun first = run;
   SweepTally tally;
-  const int code = try_seeds(run, count, jobs, tally);
+  int code = 0;
+  const auto take = [&](const TestRun& seed, int its_code) {
+    run = seed;
+    code = its_code;
+    if (code != 0) return false;
+    tally.add_pass(RunFacts::sum_in(seed.folder), seed.output_file());
+    std::error_code ignored;
+    std::filesystem::remove_all(seed.folder, ignored);
+    return true;
+  };
+  try_seeds(first, count, jobs, {.prepare = nullptr, .take = take});
   if (code == 0) {
-    tally.print_summary();
+    tally.print_summary("Their delays were at most 20 ms, and --max-delay 1s adds longer ones.");
     return 0;
   }
-  write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(run.output_file())));
-  const RunFacts facts = RunFacts::sum_in(run.folder);
-  for (const std::string& warning : facts.warnings) tally.warn_once(warning);
-  tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails", ", after ",
-                         counted(static_cast<std::int64_t>(run.seed - first), "seed"), " passed."));
-  if (ending_signal() != 0) return code;
-  name_real_files(list_real_files(facts.real_files), list_real_files(tally.real_files()));
-  keep_private_files(run);
-  repeat_failure(run, code);
+  report_failed_seed(run, run.seed - first.seed, tally);
+  if (ending_signal() == 0) repeat_failure(run, code);
   return code;
 }
 

@@ -1,12 +1,27 @@
 // `wavetank test --seeds`, which looks for a seed under which the command fails.
 #pragma once
 
+#include <functional>
+
+#include "harness/test_command/sweep_tally.h"
 #include "harness/test_command/test_run.h"
 
 namespace wt::harness::launch {
 
-// Tries `count` seeds from that of the run on. Prints the output of the lowest one that fails, leaves it in
-// `run`, and returns its exit code. It may throw a process::Problem.
+struct SeedSteps {
+  std::function<void(const TestRun&)> prepare;  // It is optional, and called in the seed's own process.
+  // It gets the seeds in their order, each with its exit code, and returns whether to go on. After a signal,
+  // it gets the one that was interrupted.
+  std::function<bool(const TestRun&, int)> take;
+};
+
+// Runs `count` seeds from that of the run on. These functions may throw a process::Problem.
+void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const SeedSteps& steps);
+// Prints its output, and names what it has left.
+void report_failed_seed(const TestRun& run, std::uint64_t passed, SweepTally& tally);
+void repeat_failure(const TestRun& run, int code);
+
+// Reports the lowest seed that fails, leaves it in `run`, and returns its exit code.
 int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs);
 
 }  // namespace wt::harness::launch

@@ -17,7 +17,8 @@ void SweepTally::warn_once(const std::string& warning) {
   if (sum_.warnings.insert(warning).second) tell_user("warning: " + warning);
 }
 
-void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file) {
+void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
+                          std::optional<Tests> reported) {
   constexpr std::string_view kWarning = "wavetank: warning: ";  // Fixtures only print theirs.
   RunnerSummary runner;
   std::ifstream output(output_file);
@@ -25,6 +26,10 @@ void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file)
     if (const std::size_t at = line.find(kWarning); at != std::string::npos)
       warn_once(line.substr(at + kWarning.size()));
     runner.read_line(line);
+  }
+  if (reported) {
+    runner.passed = reported->passed;
+    runner.skipped = reported->skipped;
   }
   for (const std::string& warning : facts.warnings) warn_once(warning);
   for (const std::string& warning : facts.cluster_warnings) warn_once(warning);
@@ -40,7 +45,7 @@ void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file)
   if ((runner.passed ? runner.passed : runner.go_packages) == 0) ++seeds_without_test_;
 }
 
-void SweepTally::print_summary() const {
+void SweepTally::print_summary(const std::string& delays) const {
   const auto share = [this](std::int64_t count) {
     return absl::StrCat(count, " of ", counted(seeds_, "seed"));
   };
@@ -59,7 +64,7 @@ void SweepTally::print_summary() const {
   if (go_packages_ > 0) text += " Go counts its tests and skips only with -v.";
   if (seeds_without_count_ > 0)
     absl::StrAppend(&text, " The runner gave no count of its tests in ", share(seeds_without_count_), ".");
-  tell_user(text);
+  tell_user(text + " " + delays);
 }
 
 }  // namespace wt::harness::launch

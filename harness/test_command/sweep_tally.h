@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -11,10 +12,15 @@ namespace wt::harness::launch {
 
 class SweepTally {
  public:
-  // Takes the file with the seed's output. It prints the warnings that are new.
-  void add_pass(const RunFacts& facts, const std::string& output_file);
+  struct Tests {
+    std::int64_t passed = 0;
+    std::int64_t skipped = 0;
+  };
+  // Takes the file with the seed's output, which has the counts unless a framework has `reported` them. It
+  // prints the warnings that are new.
+  void add_pass(const RunFacts& facts, const std::string& output_file, std::optional<Tests> reported = {});
   void warn_once(const std::string& warning);
-  void print_summary() const;
+  void print_summary(const std::string& delays) const;
   const RealFiles& real_files() const { return sum_.real_files; }
 
  private:

@@ -71,9 +71,21 @@ class TestHost final : public process::Surroundings, public process::Terminal {
     facts_.requests = requests;
   }
   void note_cluster_warning(const std::string& text) override {
-    constexpr std::size_t kMaxWarnings = 1000;
-    if (facts_.cluster_warnings.size() < kMaxWarnings) facts_.cluster_warnings.insert(text);
+    if (facts_.cluster_warnings.size() < kMaxTexts) facts_.cluster_warnings.insert(text);
   }
+  void note_for_failure(const std::string& text) override {
+    if (facts_.notes.size() < kMaxTexts) facts_.notes.insert(text);
+  }
+  void warn_at_once(const std::string& text) override {
+    tell_user("warning: " + text);
+    note_cluster_warning(text);
+  }
+  void begin_section(const std::string& name, TimeNs time_ns) override {
+    pauses_.begin_section(name, time_ns);
+    if (!name.empty()) test_began_ns_ = time_ns - advanced_ns_;
+  }
+  process::PauseLedger& pauses() override { return pauses_; }
+  void note_advance(DurationNs by_ns) override { advanced_ns_ += by_ns; }
   bool wants_branches() const override { return search_ && search_->plan().has_branches; }
   bool branch(const std::function<void()>& restore_files) override {
     return search_ && search_->branch(restore_files);
@@ -81,6 +93,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
 
  private:
   using Clock = std::chrono::steady_clock;
+  static constexpr std::size_t kMaxTexts = 1000;
 
   process::Sandbox sandbox();
   process::ServiceSpec spec();
@@ -93,6 +106,10 @@ class TestHost final : public process::Surroundings, public process::Terminal {
 
   const TestRun& run_;
   TimeNs now_ns_;
+  // The time that a test skips with advance() does not count towards the limit of a search.
+  DurationNs advanced_ns_ = 0;
+  TimeNs test_began_ns_ = now_ns_;
+  process::PauseLedger pauses_;
   TestTerminal terminal_;
   const bool is_gradle_worker_ = is_gradle_worker(run_.command);
   GradleLink gradle_;
@@ -138,6 +155,7 @@ process::ServiceSpec TestHost::spec() {
   spec.role = process::Role::tool;
   spec.terminal = this;
   if (search_) spec.launch.adapter = &search_->probes();
+  spec.launch.has_pauses = search_ && run_.max_delay_ms > 0;
   spec.launch.has_real_files = !run_.is_isolated;
   process::Variables& variables = spec.launch.variables;
   if (run_.is_isolated) {
@@ -180,9 +198,12 @@ void TestHost::leave_facts(process::Service& command) {
   if (search_) {
     const process::Problem problem = failure_.value_or(process::Problem());
     const bool hangs = problem.check == process::kDeadlockCheck || problem.check == "process.stuck";
-    return search_->save({command.exit_code, hangs, problem.what, now_ns_ - run_.date_ns, facts_.requests});
+    search_->save(
+        {command.exit_code, hangs, problem.what, now_ns_ - advanced_ns_ - run_.date_ns, facts_.requests},
+        pauses_.log());
   }
-  if (run_.is_isolated) collect_private_files(run_, supervisor_->folder(), recordings_);
+  if (run_.is_isolated && (!search_ || search_->plan().keeps_files))
+    collect_private_files(run_, supervisor_->folder(), recordings_);
 }
 
 bool TestHost::watch() {
@@ -229,8 +250,10 @@ int TestHost::run() {
   settings.sandbox = sandbox();
   supervisor_ =
       std::make_unique<process::Supervisor>(*this, snapshots_, process::Addresses(), run_.seed, settings);
-  if (std::optional<RunPlan> plan = RunPlan::find_in(run_.folder))
+  if (std::optional<RunPlan> plan = RunPlan::find_in(run_.folder)) {
+    pauses_ = process::PauseLedger(plan->pauses, plan->learns);
     search_.emplace(run_, *std::move(plan), supervisor_->folder());
+  }
   process::Service& command = supervisor_->add(spec());
   // Gradle writes the worker's settings at once, and then closes the pipe.
   if (is_gradle_worker_) {
@@ -243,10 +266,13 @@ int TestHost::run() {
     if (ending_signal() != 0 && !std::exchange(has_signalled, true))
       supervisor_->send_signal(command, ending_signal());
     supervisor_->run();
-    if (search_ && now_ns_ - run_.date_ns > search_->plan().limit_ns && !supervisor_->has_ended(command))
-      note_failure(process::kDeadlockCheck,
-                   absl::StrCat("It has not ended after ", search_->plan().limit_ns / kSecond_ns,
-                                " s of virtual time."));
+    if (search_ && now_ns_ - advanced_ns_ - test_began_ns_ > search_->plan().limit_ns &&
+        !supervisor_->has_ended(command))
+      note_failure(
+          process::kDeadlockCheck,
+          absl::StrCat(
+              "It has not ended after ", search_->plan().limit_ns / kSecond_ns, " s of virtual time",
+              search_->plan().limit_ns == run_.wait_limit_s * kSecond_ns ? " (--wait-limit)." : "."));
   }
   leave_facts(command);
   const int code = conclude(command);
@@ -270,13 +296,26 @@ int TestHost::conclude(const process::Service& command) const {
 
 }  // namespace
 
+TestRun TestRun::sibling(std::uint64_t other_seed, const std::string& name) const {
+  TestRun other = *this;
+  other.seed = other_seed;
+  other.folder.replace_filename(name);
+  return other;
+}
+
 std::vector<std::string> TestRun::options() const {
   std::vector<std::string> words = {"test", "--seed", std::to_string(seed), "--date", date_text(date_ns)};
   if (spin_limit_s != TestRun().spin_limit_s)
     words.insert(words.end(), {"--spin-limit", std::to_string(spin_limit_s)});
   if (wait_limit_s != TestRun().wait_limit_s)
     words.insert(words.end(), {"--wait-limit", std::to_string(wait_limit_s)});
-  if (is_isolated) words.emplace_back("--isolated");
+  if (max_delay_ms > 0) {
+    words.insert(words.end(),
+                 {"--max-delay", max_delay_ms % 1000 == 0 ? absl::StrCat(max_delay_ms / 1000, "s")
+                                                          : absl::StrCat(max_delay_ms, "ms")});
+  } else if (is_isolated) {
+    words.emplace_back("--isolated");
+  }
   if (postgres) words.push_back(postgres->empty() ? "--postgres" : "--postgres=" + *postgres);
   for (const std::string& peer : peers) words.insert(words.end(), {"--peer", peer});
   return words;

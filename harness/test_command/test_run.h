@@ -27,6 +27,7 @@ struct TestRun {
   int spin_limit_s = 60;
   int wait_limit_s = 3600;
   bool is_isolated = false;
+  std::int64_t max_delay_ms = 0;        // The run is isolated unless it is 0.
   std::optional<std::string> postgres;  // Its URL, which may be empty.
   std::vector<std::string> peers;
   // The run leaves its facts and its private files here. The folder above has what all runs share.
@@ -39,6 +40,8 @@ struct TestRun {
   std::filesystem::path start_folder() const { return folder.parent_path() / "start"; }
   std::filesystem::path prepared_database() const { return folder.parent_path() / "postgres"; }
 
+  // Its folder has this name, beside that of this run.
+  TestRun sibling(std::uint64_t other_seed, const std::string& name) const;
   // Returns the arguments of `wavetank` that come before "--".
   std::vector<std::string> options() const;
 };

@@ -32,6 +32,7 @@ int run_once(const TestRun& run) {
   const RunFacts facts = RunFacts::sum_in(run.folder);
   for (const std::string& warning : facts.warnings) tell_user("warning: " + warning);
   if (code == 0 || ending_signal() != 0) return code;
+  for (const std::string& note : facts.shown_notes()) tell_user("note: " + note);
   name_real_files(list_real_files(facts.real_files), "");
   keep_private_files(run);
   return code;

@@ -40,7 +40,7 @@ std::vector<std::string> with_lasting_program(std::vector<std::string> command, 
   return command;
 }
 
-Simulation read_simulation(const fs::path& files, bool is_survey) {
+Simulation read_simulation(const fs::path& files, const TestChoice& choice) {
   const json::value result = parse_or_null(read_file(files / "result.json"));
   Simulation out{
       {absl::StrSplit(read_file(files / "command"), '\0'),
@@ -48,11 +48,12 @@ Simulation read_simulation(const fs::path& files, bool is_survey) {
       {number_at<int>(result, "exit_code"), flag_at(result, "hangs"), text_at(result, "problem"),
        number_at(result, "duration_ns"), number_at(result, "requests")},
       {},
-      files};
+      files,
+      process::PauseLog::from_json(member(result, "pauses"))};
   for (std::size_t number = 0; const json::value& one : items(member(result, "programs"))) {
     TestProgram program{static_cast<Framework>(number_at(one, "framework")), text_at(one, "key"),
                         text_at(one, "title"), text_at(one, "folder")};
-    if (read_probe(files, number++, is_survey, program)) out.programs.push_back(std::move(program));
+    if (read_probe(files, number++, choice, program)) out.programs.push_back(std::move(program));
   }
   return out;
 }
@@ -70,7 +71,11 @@ void RunPlan::save(const fs::path& folder) const {
                           {"clusters", clusters},
                           {"faults", faults},
                           {"has_branches", has_branches},
-                          {"limit_ns", limit_ns}};
+                          {"limit_ns", limit_ns},
+                          {"has_delays", choice.has_delays},
+                          {"pauses", faults::to_json(pauses)},
+                          {"learns", learns},
+                          {"keeps_files", keeps_files}};
   fs::create_directories(folder);
   write_or_throw(folder / "plan.json", json::serialize(plan));
 }
@@ -82,20 +87,24 @@ std::optional<RunPlan> RunPlan::find_in(const fs::path& folder) {
                {},
                text_at(plan, "program"),
                text_at(plan, "test"),
-               texts_at(plan, "arguments")},
+               texts_at(plan, "arguments"),
+               flag_at(plan, "has_delays")},
               text_at(plan, "clusters"),
               text_at(plan, "faults"),
               number_at(plan, "limit_ns"),
-              flag_at(plan, "has_branches")};
+              flag_at(plan, "has_branches"),
+              faults::faults_from_json(member(plan, "pauses")),
+              flag_at(plan, "learns"),
+              flag_at(plan, "keeps_files")};
   for (const auto& program : member(plan, "programs").as_object())
     out.choice.programs[std::string(program.key())] = static_cast<Framework>(program.value().as_int64());
   return out;
 }
 
-std::vector<Simulation> Simulation::all_in(const fs::path& folder, bool is_survey) {
+std::vector<Simulation> Simulation::all_in(const fs::path& folder, const TestChoice& choice) {
   std::vector<Simulation> all;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
-    if (entry.path().extension() == ".watched") all.push_back(read_simulation(entry.path(), is_survey));
+    if (entry.path().extension() == ".watched") all.push_back(read_simulation(entry.path(), choice));
   }
   std::ranges::sort(all, {}, [](const Simulation& one) {
     if (one.programs.empty() || one.programs[0].tests.empty()) return absl::StrJoin(one.start.command, " ");
@@ -124,7 +133,7 @@ bool Watch::branch(const std::function<void()>& restore_files) {
          });
 }
 
-void Watch::save(const SimulationEnd& end) const {
+void Watch::save(const SimulationEnd& end, const process::PauseLog& pauses) const {
   json::array programs;
   for (const TestProgram& one : probes_.programs())
     programs.emplace_back(json::object{{"framework", static_cast<int>(one.framework)},
@@ -137,9 +146,10 @@ void Watch::save(const SimulationEnd& end) const {
                             {"problem", as_utf8(end.problem)},
                             {"duration_ns", end.duration_ns},
                             {"requests", end.requests},
-                            {"programs", programs}};
+                            {"programs", programs},
+                            {"pauses", pauses.to_json()}};
   write_or_throw(folder_ / "result.json", json::serialize(result));
-  if (plan_.choice.is_survey) {
+  if (plan_.learns) {
     const std::string separator(1, '\0');
     write_or_throw(folder_ / "command",
                    absl::StrJoin(with_lasting_program(run_.command, run_.folder.parent_path()), separator));

@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "harness/process/supervisor/pause_ledger.h"
 #include "harness/test_command/frameworks/probes.h"
 #include "harness/test_command/test_run.h"
 
@@ -12,8 +13,12 @@ struct RunPlan {
   TestChoice choice;
   std::string clusters{};  // See search/test_folder.h for both.
   std::string faults{};
-  DurationNs limit_ns = kNever_ns;  // A simulation that takes more virtual time hangs.
+  DurationNs limit_ns = kNever_ns;  // A test that takes more virtual time hangs.
   bool has_branches = false;        // See Trunk.
+  std::vector<faults::Fault> pauses{};
+  // The run leaves what others need: how each simulation was started, and its sites for pauses.
+  bool learns = false;
+  bool keeps_files = false;  // in TestRun::private_files()
 
   void save(const std::filesystem::path& folder) const;
   static std::optional<RunPlan> find_in(const std::filesystem::path& folder);
@@ -33,9 +38,10 @@ struct Simulation {
   SimulationEnd end;
   std::vector<TestProgram> programs;
   std::filesystem::path files;  // What was search::kTestFolder.
+  process::PauseLog pauses;
 
   // Their order does not depend on which came first.
-  static std::vector<Simulation> all_in(const std::filesystem::path& folder, bool is_survey);
+  static std::vector<Simulation> all_in(const std::filesystem::path& folder, const TestChoice& choice);
 };
 
 // The simulation's side.
@@ -46,7 +52,7 @@ class Watch {
 
   const RunPlan& plan() const { return plan_; }
   Probes& probes() { return probes_; }
-  void save(const SimulationEnd& end) const;
+  void save(const SimulationEnd& end, const process::PauseLog& pauses) const;
   // See process::Terminal. Each branch reads the plan anew.
   bool branch(const std::function<void()>& restore_files);
   bool is_branch() const { return is_branch_; }

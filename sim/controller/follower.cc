@@ -153,7 +153,7 @@ Task<void> MetadataFollower::until_offset(MetadataOffset offset) {
 
 Task<void> MetadataFollower::catch_up_briefly(MetadataOffset offset) {
   const TimeNs deadline_ns = saturating_add(process_.now(), kCatchUp_ns);
-  bool in_time = true;
+  bool in_time = process_.now() >= lags_until_ns_;
   while (in_time && image_->end_offset() < offset)
     in_time = co_await changed_.wait_until(deadline_ns, TimerKind::park);
 }
@@ -264,6 +264,7 @@ Task<void> MetadataFollower::fetch(std::uint64_t generation) {
     request.max_wait_ns = options_.fetch_wait_ns;
     CallOptions call = call_options(options_.fetch_wait_ns + options_.call_timeout_ns);
     auto answer = co_await call_active(call, request);
+    while (process_.now() < lags_until_ns_) co_await process_.sleep_until(lags_until_ns_, TimerKind::backoff);
     if (generation != generation_) co_return;
     if (!answer.ok()) {
       co_await reconnected_.wait_until(saturating_add(process_.now(), backoff_ns), TimerKind::backoff);

@@ -88,6 +88,10 @@ class MetadataFollower final : public ProcessPart {
   // Waits like until_offset(), but only briefly, so that a broker with stale metadata still passes the
   // controller's response on to its client.
   Task<void> catch_up_briefly(MetadataOffset offset);
+  // For so long this broker applies no metadata, and catch_up_briefly() does not wait, as in Kafka.
+  void lag(DurationNs lag_ns) {
+    lags_until_ns_ = std::max(lags_until_ns_, saturating_add(process_.now(), lag_ns));
+  }
 
   // Controlled shutdown: leaders move away; returns when the controller lets the broker go.
   Task<void> shut_down();
@@ -151,6 +155,7 @@ class MetadataFollower final : public ProcessPart {
   ImagePtr known_;          // all that came
   ImagePtr image_;          // … as far as others see it
   bool caught_up_ = false;  // from then on they see everything
+  TimeNs lags_until_ns_ = 0;
   std::int64_t broker_epoch_ = -1;
   std::int64_t controller_epoch_ = 0;
   bool has_registered_ = false;

@@ -34,7 +34,7 @@ def test_quiet(): pass
 def test_broken(): assert not ask()
 """}
 
-_CPP = """
+ASK_IN_CPP = """
 #include <arpa/inet.h>
 #include <unistd.h>
 static bool ask() {
@@ -42,7 +42,8 @@ static bool ask() {
   const sockaddr_in address{AF_INET, htons(9092), {htonl(INADDR_LOOPBACK)}};
   char bytes[] = {METADATA};
   return connect(link, (sockaddr*)&address, sizeof address) == 0 && write(link, bytes, 18) && read(link, bytes, 1) == 1;
-}
+}""".replace("METADATA", METADATA)
+_CPP = ASK_IN_CPP + """
 CASE(asserts) { if (!ask()) FAILS("no metadata"); }
 CASE(throws) { if (!ask()) throw std::runtime_error("FAILED"); }
 CASE(crashes) { if (!ask()) abort(); }
@@ -50,13 +51,14 @@ CASE(hangs) { if (!ask()) for (;;) sleep(1); }
 CASE(retries) { CHECK((ask() || ask() || ask())); }
 CASE(quiet) {}
 CASE(broken) { CHECK(!ask()); }
-""".replace("METADATA", METADATA)
-GOOGLE_TEST = {"shop.cc": """#include <gtest/gtest.h>
+"""
+GOOGLE_TEST_MACROS = """#include <gtest/gtest.h>
 #define CASE(name) TEST(Shop, name)
 #define CHECK EXPECT_TRUE
-#define FAILS(text) FAIL() << text""" + _CPP, "CTestTestfile.cmake": """add_test(one ./shop --gtest_filter=*s)
+#define FAILS(text) FAIL() << text"""
+GOOGLE_TEST = {"shop.cc": GOOGLE_TEST_MACROS + _CPP, "CTestTestfile.cmake": """add_test(one ./shop --gtest_filter=*s)
 add_test(other ./shop --gtest_filter=-*s)"""}
-CATCH2 = {"shop.cc": """#if __has_include(<catch2/catch_test_macros.hpp>)
+CATCH2_MACROS = """#if __has_include(<catch2/catch_test_macros.hpp>)
 #include <catch2/catch_test_macros.hpp>
 #include <stdexcept>
 #else
@@ -64,16 +66,18 @@ CATCH2 = {"shop.cc": """#if __has_include(<catch2/catch_test_macros.hpp>)
 #endif
 #define CASE(name) TEST_CASE("A <shop>, [or \\"till\\"] + " #name, "[shop]")
 static const int greeting = puts("The shop opens.");
-#define FAILS FAIL""" + _CPP}
+#define FAILS FAIL"""
+CATCH2 = {"shop.cc": CATCH2_MACROS + _CPP}
 
-GO = {"go.mod": "module shop\n", "Makefile": "check:\n\tgo test -vet=off ./...\n", "shop_test.go": """package shop
+ASK_IN_GO = """package shop
 import ("net"; "testing"; "time")
 func ask() bool {
   link, _ := net.Dial("tcp", "127.0.0.1:9092")
   link.Write([]byte{METADATA})
   _, err := link.Read(make([]byte, 1))
   return err == nil
-}
+}""".replace("METADATA", METADATA)
+GO = {"go.mod": "module shop\n", "Makefile": "check:\n\tgo test -vet=off ./...\n", "shop_test.go": ASK_IN_GO + """
 func Test_asserts(t *testing.T) { t.Run("inner", func(t *testing.T) {
   t.Log("asking")
   if !ask() { time.Sleep(5 * time.Second); t.Error("no metadata") }
@@ -85,15 +89,16 @@ func Test_hangs(t *testing.T) { if !ask() { for { time.Sleep(time.Second) } } }
 func Test_retries(t *testing.T) { if !ask() && !ask() && !ask() { t.Fail() } }
 func Test_quiet(t *testing.T) {}
 func Test_broken(t *testing.T) { if ask() { t.Fail() } }
-""".replace("METADATA", METADATA)}
+"""}
 
-NODE = {"shop.test.js": """
+ASK_IN_NODE = """
 const assert = require('node:assert'), {describe, test} = require('node:test');
 const ask = () => new Promise(done => {
   const link = require('node:net').connect(9092, '127.0.0.1');
   link.on('data', () => { done(true); link.destroy(); }).on('close', () => done(false)).on('error', () => {});
   link.write(Buffer.from([METADATA]));
-});
+});""".replace("METADATA", METADATA)
+NODE = {"shop.test.js": ASK_IN_NODE + """
 describe('a shop', () => {
   test('asserts', t => t.test('inner', async () => assert(await ask(), 'no metadata')));
   test('(really) throws', async () => { if (!await ask()) throw Error('AssertionError'); });
@@ -103,9 +108,9 @@ test('hangs', async () => await ask() || new Promise(() => setInterval(() => {},
 test('retries', async () => assert(await ask() || await ask() || await ask()));
 test('quiet', () => {});
 test('broken', async () => assert(!await ask()));
-""".replace("METADATA", METADATA)}
+"""}
 
-JAVA = {name: text for name, text in projects.JAVA.items() if "/" not in name} | {"src/test/java/ShopTest.java": """
+ASK_IN_JAVA = """
 import static org.junit.jupiter.api.Assertions.*;
 import org.junit.jupiter.api.Test;
 class ShopTest {
@@ -114,7 +119,9 @@ class ShopTest {
       link.getOutputStream().write(new byte[] {METADATA});
       return link.getInputStream().read() >= 0;
     } catch (java.io.IOException error) { return false; }
-  }
+  }""".replace("METADATA", METADATA)
+JAVA = {name: text for name, text in projects.JAVA.items() if "/" not in name} | {
+    "src/test/java/ShopTest.java": ASK_IN_JAVA + """
   @Test void asserts() { assertTrue(ask(), "no metadata"); }
   @Test void it_throws() { if (!ask()) throw new IllegalStateException("AssertionError"); }
   @Test void crashes() { if (!ask()) System.exit(0); }
@@ -124,4 +131,4 @@ class ShopTest {
     assertEquals(0, new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-version").start().waitFor());
   }
   @Test void broken() { assertFalse(ask()); }
-}""".replace("METADATA", METADATA)}
+}"""}

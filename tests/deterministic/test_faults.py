@@ -89,6 +89,9 @@ class Command(Search):
         self.search(self.script("assert ask()\n" + endings.projects.PYTHON["test_nap.py"] + "test_nap()"), code=11)
         self.assertIn("without faults under seed 2", self.said)
 
+    def test_time_that_a_test_skips_is_no_hang(self):
+        self.search(self.script("control('advance', ms=7_200_000); assert ask() or ask() or ask()"), code=0)
+
     def test_own_recording_and_the_replicated_log(self):
         self.search(self.script("assert ask()", "--record=run.wtj", "--log-kind=replicated"), code=1)
 
@@ -191,8 +194,7 @@ class Frameworks(Search):
     def test_gradle(self):
         self.write(endings.JAVA)
         self.outside("mvn", "-B", "-q", "test", "-Dtest=*#quiet")  # That fills the repository which Gradle reads.
-        self.environment["GRADLE_USER_HOME"] = str(self.folder / "home")
-        self.addCleanup(self.outside, "gradle", "--stop")
+        self.use_own_gradle_home()
         self.check_endings("gradle", "--offline", "test", rule="tank.on(")
 
 

@@ -44,6 +44,6 @@ def follow_readme(place, is_whole):
 
 def follow_overview(place, _is_whole):
     prelude = python_with(place, *place.dist.glob(f"wavetank-{place.version}-*.whl"), "pytest", "confluent-kafka")
-    for page in ("docs/start/overview.md", "docs/campaigns/tests.md"):
+    for page in ("docs/start/overview.md", "docs/embed/flaky.md", "docs/campaigns/tests.md"):
         output = place.follow(page, place.empty("overview"), prelude, limit=900, TMPDIR=place.empty("tmp"))
         require_printed(page, (ROOT / page).read_text(), output)

@@ -61,6 +61,7 @@ nav:
       - Fence a zombie: embed/fencing.md
       - Time: embed/clock.md
       - Deterministic tests: embed/deterministic.md
+      - Find a flaky test: embed/flaky.md
       - Test with a database: embed/databases.md
       - Bugs reproduced in real clients: embed/real-bugs.md
   - Replay:
@@ -103,6 +104,7 @@ nav:
           - Configuration: reference/configuration.md
           - Fault rules: reference/rules.md
           - wavetank test: reference/test-command.md
+          - wavetank test --max-delay: reference/test-delays.md
           - wavetank test --faults: reference/test-faults.md
           - Steps and clients of a scenario: reference/scenario-steps.md
           - Recordings and data files: reference/recording-files.md
@@ -137,6 +139,7 @@ nav:
       - Changelog: changelog.md
   - Development:
       - Architecture: development/architecture.md
+      - The scheduler: development/scheduler.md
       - Design reasons: development/design-reasons.md
       - Contributing: development/contributing.md
       - Client test suites: development/clients.md

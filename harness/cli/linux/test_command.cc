@@ -1,5 +1,6 @@
 #include "harness/cli/test_command.h"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
 #include <unistd.h>
@@ -10,6 +11,7 @@
 #include <filesystem>
 
 #include "harness/cli/arguments.h"
+#include "harness/cli/data_arguments.h"
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/linux/search_options.h"
 #include "harness/cli/unknown_option.h"
@@ -23,6 +25,7 @@
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/program.h"
 #include "harness/search/console.h"
+#include "harness/test_command/delays/delay_sweep.h"
 #include "harness/test_command/repeat_line.h"
 #include "harness/test_command/search/fault_search.h"
 #include "harness/test_command/seed_sweep.h"
@@ -40,7 +43,7 @@ constexpr const char* kTestExamples = R"(Examples:
   wavetank test -- mvn test
   wavetank test -- ./gradlew test
   wavetank test -- cargo test
-  wavetank test --seeds 100 --isolated -- node --test
+  wavetank test --seeds 100 --max-delay 1s -- node --test
   wavetank test --faults -- pytest test_orders.py
   wavetank test --faults --time 300 --without 'crash broker' --json -- go test ./... > result.json
   wavetank test --postgres postgresql://shop:secret@localhost:5433/shop --peer redis-server -- pytest
@@ -90,9 +93,10 @@ CLI::Option* add_whole_number(CLI::App& app, const char* name, Number& out, std:
 }
 
 void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
-  app.add_flag("--isolated", run.is_isolated,
-               "Give each run an empty temporary folder, and keep all its writes private. The files of a "
-               "failing run are kept");
+  app.add_flag_callback(
+      "--isolated", [&run] { run.is_isolated = true; },
+      "Give each run an empty temporary folder, and keep all its writes private. The files of a "
+      "failing run are kept");
   app.add_option(
          "--postgres",
          [&run](const CLI::results_t& texts) {
@@ -124,7 +128,7 @@ void add_test_fault_options(CLI::App& app, TestArguments& out) {
   CLI::Option* const faults = app.add_flag("--faults", out.has_faults,
                                            "Run each test alone and isolated under each fault of its "
                                            "requests, and then under drawn lists of faults")
-                                  ->excludes("--seeds", "--debugger");
+                                  ->excludes("--seeds", "--max-delay", "--debugger");
   for (CLI::Option* const option :
        {app.add_option("--only", out.search.only,
                        "Try only the fault or the test of this name. It can be repeated")
@@ -156,6 +160,23 @@ void add_test_options(CLI::App& app, TestArguments& out) {
   CLI::Option* const seeds = add_whole_number(
       app, "--seeds", out.seeds, 1, 1'000'000,
       "Look for a flaky test: try this many seeds from --seed on, and show the first that fails");
+  app.add_option_function<std::string>(
+         "--max-delay",
+         [&run](const std::string& text) {
+           run.max_delay_ms = to_ms(*duration_in(text));
+           run.is_isolated = true;
+         },
+         "Give each test a few pauses of up to this length, such as 1s or 500ms, and say which one a failure "
+         "needs. The runs are isolated, and --seeds goes on after a failed test")
+      ->option_text("DURATION")
+      ->check([](const std::string& text) -> std::string {
+        // A bare number would mean seconds, although many write milliseconds.
+        const DurationNs delay_ns = duration_in(text).value_or(0);
+        return delay_ns >= kMillisecond_ns && delay_ns <= kHour_ns &&
+                       absl::ascii_isalpha(static_cast<unsigned char>(text.back()))
+                   ? ""
+                   : "Write a duration from 1ms to 1h with its unit, such as 500ms or 1s.";
+      });
   add_whole_number(app, "--jobs", out.jobs, 1, 256,
                    "Number of parallel runs: by default 1 for --seeds, and one for each core with --faults. "
                    "Without --isolated, seeds share the real files");
@@ -222,9 +243,10 @@ int run_fault_search(TestArguments& arguments) {
 int run_in_session(TestArguments& arguments) {
   if (arguments.has_faults) return run_fault_search(arguments);
   launch::TestRun& run = arguments.run;
-  const int code = arguments.seeds == 0
-                       ? launch::run_once(run)
-                       : launch::sweep_seeds(run, arguments.seeds, std::max<std::size_t>(arguments.jobs, 1));
+  const std::size_t jobs = std::max<std::size_t>(arguments.jobs, 1);
+  const int code = run.max_delay_ms > 0   ? launch::sweep_with_delays(run, arguments.seeds, jobs)
+                   : arguments.seeds == 0 ? launch::run_once(run)
+                                          : launch::sweep_seeds(run, arguments.seeds, jobs);
   if (code != 0) launch::print_own_line("Repeat: " + launch::RepeatLine(run).text());
   return code;
 }

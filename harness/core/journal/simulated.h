@@ -45,6 +45,8 @@ class Simulated {
                                    const std::string& /*host*/) {
     return "";
   }
+  // Returns the call after which brokers learn of no change for so long, or nothing likewise.
+  virtual std::string metadata_lag(DurationNs /*lag_ns*/) { return ""; }
   // Whether more of a client's requests wait behind the one that is parked on this connection (park timers
   // with this tag). A service that reads ahead must count what it has read and not begun.
   virtual bool queued_behind(ConnectionId connection) { return streams().external_backlog(connection) > 0; }

@@ -304,6 +304,16 @@ StatusOr<RunReport> report_run(const std::string& path, Form form) {
   return report_run(simulated, *journal, {.form = form, .name = to_path(path).filename().string()});
 }
 
+StatusOr<RecordedEvents> events_of_recording(const JournalReader& journal) {
+  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
+  if (!options.ok()) return options.status();
+  SimulatedCluster simulated(*options);
+  const ObservedRun run(simulated, journal, {.form = Form::text, .name = ""});
+  RecordedEvents out{journal.head().epoch_ns, {}};
+  for (const TimelineEvent* event : in_order(run.events(), listed_at)) out.events.push_back(*event);
+  return out;
+}
+
 std::string with_finding(std::string page, const std::string& json) {
   return page.insert(report_page_before().size(),
                      R"(<script type="text/plain" id="finding-data">)" + packed(json) + "</script>\n");

@@ -7,6 +7,7 @@
 
 #include "harness/core/journal/reader.h"
 #include "harness/core/simulation/simulated_cluster.h"
+#include "harness/core/timeline/event.h"
 
 namespace wt::harness {
 
@@ -32,6 +33,12 @@ struct RunReport {
 StatusOr<RunReport> report_run(const std::string& path, ReportOptions::Form form = ReportOptions::Form::page);
 // The same on a given cluster, which must be new and made from the recording's options.
 RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal, const ReportOptions& options);
+// The same as events, in the order of a listing.
+struct RecordedEvents {
+  TimeNs epoch_ns = 0;
+  std::vector<TimelineEvent> events;
+};
+StatusOr<RecordedEvents> events_of_recording(const JournalReader& journal);
 // Makes a page open at the finding of a search, which pages/finding.js describes.
 std::string with_finding(std::string page, const std::string& json);
 

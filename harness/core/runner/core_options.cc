@@ -2,6 +2,8 @@
 
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/key_store_configs.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 
 namespace wt::harness {
 namespace {
@@ -25,6 +27,19 @@ Status validate(const CoreOptions& options) {
                      "The rate of the clock must be more than 0 and at most 1000000.");
 }
 
+std::span<const GroupWait> group_waits() {
+  using namespace config::broker;
+  const auto wait_of = [](const auto& row, Label join, bool counts_from_first_join) {
+    return GroupWait{std::string(row.name), config::default_of(row), join, counts_from_first_join};
+  };
+  static const std::array kWaits = {
+      wait_of(kGroupInitialRebalanceDelayMs, "group.member.added"_label, true),
+      wait_of(kGroupConsumerAssignmentIntervalMs, "group.consumer.member"_label, false),
+      wait_of(kGroupStreamsInitialRebalanceDelayMs, "group.streams.joined"_label, true),
+      wait_of(kGroupStreamsAssignmentIntervalMs, "group.streams.joined"_label, false)};
+  return kWaits;
+}
+
 void prepare(CoreOptions& options, WallClock& wall) {
   if (options.resumed) return;
   options.cluster.static_configs = cluster::without_key_store_secrets(options.cluster.static_configs);
@@ -39,13 +54,8 @@ void prepare(CoreOptions& options, WallClock& wall) {
   if (options.real_delays && options.cluster.link_latency.is_zero()) {
     options.cluster.link_latency = real_link_latency();
   }
-  // Kafka waits so that more members can come to a new group, and so that many changes make one assignment.
-  if (!options.real_delays) {
-    options.cluster.group_configs.try_emplace("group.initial.rebalance.delay.ms", 0);
-    options.cluster.group_configs.try_emplace("group.consumer.assignment.interval.ms", 0);
-    options.cluster.group_configs.try_emplace("group.streams.initial.rebalance.delay.ms", 0);
-    options.cluster.group_configs.try_emplace("group.streams.assignment.interval.ms", 0);
-  }
+  if (options.real_delays) return;
+  for (const GroupWait& wait : group_waits()) options.cluster.group_configs.try_emplace(wait.config, 0);
 }
 
 Status configure_runner(const CoreOptions& options, const SimulatedCluster& simulated,

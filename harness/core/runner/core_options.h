@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "harness/core/runner/runner.h"
@@ -39,6 +40,16 @@ struct CoreOptions {
 
 // The status is InvalidArgument with a sentence.
 Status validate(const CoreOptions& options);
+
+// Kafka waits so that more members can come to a new group, and so that many changes make one assignment.
+// Unless a cluster has real delays, these configs are 0 by default.
+struct GroupWait {
+  std::string config;
+  std::int64_t kafka_ms;
+  Label join;                   // It is traced at least when a member joins.
+  bool counts_from_first_join;  // Otherwise each join starts the wait anew.
+};
+std::span<const GroupWait> group_waits();
 
 // Sets the cluster's options that follow from the others, such as its epoch.
 void prepare(CoreOptions& options, WallClock& wall);

@@ -230,6 +230,12 @@ void Runner::introduce(ConnectionId connection, const std::string& principal) {
   if (!call.empty()) record_and_execute(call);
 }
 
+void Runner::delay_metadata(DurationNs wall_ns) {
+  const auto lag_ns = static_cast<DurationNs>(static_cast<double>(wall_ns) * options_.rate);
+  if (const std::string call = boundary_.simulated().metadata_lag(lag_ns); !call.empty())
+    record_and_execute(call);
+}
+
 DurationNs Runner::deliver(std::vector<ConnectionInput>& inputs) {
   const auto before = [](const ConnectionInput& a, const ConnectionInput& b) {
     return a.connection < b.connection;

@@ -2,6 +2,7 @@
 
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/controller_listeners.h"
+#include "sim/broker/broker.h"
 #include "sim/cluster/controller_ports.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/security_listeners.h"
@@ -104,6 +105,26 @@ bool SimulatedCluster::take_moved_ports(std::string_view request) {
   for (const cluster::json::value& move : json_access::items(call->at("moved_ports")))
     ports[json_access::number_at<std::int32_t>(move, "from")] =
         json_access::number_at<std::int32_t>(move, "to");
+  return true;
+}
+
+std::string SimulatedCluster::metadata_lag(DurationNs lag_ns) {
+  return cluster::json::serialize(cluster::json::object{{"metadata_lag_ns", lag_ns}});
+}
+
+std::optional<DurationNs> SimulatedCluster::metadata_lag_in(std::string_view request) {
+  if (!request.starts_with(R"({"metadata_lag_ns":)")) return std::nullopt;
+  const StatusOr<cluster::json::object> call = cluster::parse_object(request);
+  if (!call.ok()) return std::nullopt;
+  return std::max<DurationNs>(0, json_access::number_at(*call, "metadata_lag_ns"));
+}
+
+bool SimulatedCluster::take_metadata_lag(std::string_view request) {
+  const std::optional<DurationNs> lag_ns = metadata_lag_in(request);
+  if (!lag_ns) return false;
+  for (const std::int32_t id : cluster_.broker_ids()) {
+    if (broker::Broker* const broker = cluster_.broker(id)) broker->follower().lag(*lag_ns);
+  }
   return true;
 }
 

@@ -172,6 +172,11 @@ void Timeline::on_execute(std::string_view request) {
   if (const std::optional<std::int64_t> skipped_ms = skipped_ms_in(request))
     return add_skipped_time(*skipped_ms);
   if (is_campaign_note(request)) return take_note(request);
+  if (const std::optional<DurationNs> lag_ns = SimulatedCluster::metadata_lag_in(request)) {
+    events_.add(TimelineEvent::Kind::broker, "brokers",
+                "get no metadata for " + seconds_text(*lag_ns) + " s");
+    return;
+  }
   diagnosis_reuses_ = 0;
   command_ = cluster::parse_object(request).value_or(cluster::json::object());
   if (std::exchange(client_leaves_, false) || (is_healing_ && !command_.contains("client"))) command_.clear();

@@ -6,10 +6,10 @@
 #include <deque>
 #include <memory>
 
+#include "harness/host/gateway/frame_scanner.h"
 #include "harness/host/gateway/large_frames.h"
 #include "harness/host/gateway/portion.h"
 #include "harness/host/gateway/read_buffer.h"
-#include "harness/host/gateway/request_counter.h"
 #include "harness/host/gateway/tls.h"
 #include "harness/host/system/poller.h"
 #include "harness/host/system/test_run.h"
@@ -88,7 +88,7 @@ class Connection final : public PollSource {
   bool sends_long = false;  // on its list of those that have more to send than one turn takes
   Portion portion;
   const bool counts_requests = is_in_test_run();
-  RequestCounter requests;
+  FrameScanner requests;
   std::size_t counted_bytes = 0;  // of the queue, in the driver's sum of all
   std::size_t listener = 0;
 

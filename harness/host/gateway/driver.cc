@@ -15,6 +15,8 @@ Driver::Driver(Simulated& simulated, const DriverOptions& options, WallClock& wa
       streams_(simulated.streams()),
       runner_(simulated, static_cast<const RunnerOptions&>(options), *this, wall, recorder) {
   runner_.set_interrupt(&stopping_);
+  if (const PauseLink* const pauses = options.listen ? pauses_of_test_run() : nullptr)
+    late_.emplace(*pauses, runner_, wall);
 }
 
 Driver::~Driver() {
@@ -126,6 +128,7 @@ void Driver::on_finding() {
   long_sends_.clear();
   inputs_.clear();
   caught_up_.clear();
+  if (late_) late_->clear();
   connections_.clear();
   stats_.queued_bytes = 0;
 }
@@ -134,6 +137,7 @@ void Driver::turn(DurationNs at_most_wall_ns) {
   in_turn_ = true;
   ++stats_.turns;
   const bool busy = !mailbox_.empty() || work_left() || stopping_.load();
+  if (late_) at_most_wall_ns = std::min(at_most_wall_ns, late_->wait_ns());
   const DurationNs wait_ns = runner_.prepare_sleep(busy ? 0 : at_most_wall_ns);
   ready_ = poller_->wait(wait_ns == kNever_ns ? -1 : wait_ns);
   // The runner reads no connection during an advance or after a finding, but a closed port must refuse then

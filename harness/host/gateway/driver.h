@@ -25,6 +25,7 @@
 
 #include "harness/core/runner/runner.h"
 #include "harness/host/gateway/connection.h"
+#include "harness/host/gateway/late_traffic.h"
 #include "harness/host/gateway/listener.h"
 #include "harness/host/gateway/mailbox.h"
 #include "harness/host/system/own_descriptors.h"
@@ -205,6 +206,7 @@ class Driver final : private Host {
   Kernel& kernel_;
   Streams& streams_;
   Runner runner_;
+  std::optional<LateTraffic> late_;
 
   const std::unique_ptr<Poller> poller_ = make_poller();
   std::span<const Poller::Ready> ready_;  // in this turn

@@ -11,6 +11,7 @@ constexpr int kMaxAcceptsPerTurn = 128;
 // --- inputs ---
 
 void Driver::read_connections() {
+  if (std::vector<Output> due; late_) on_outputs(due);
   for (const Poller::Ready& event : ready_) {
     if (event.source->kind == PollSource::Kind::listener) {
       accept_from(static_cast<Listener&>(*event.source));
@@ -63,6 +64,7 @@ void Driver::accept_from(Listener& listener) {
       const bool tls = own == options_.listeners.end() ? options_.tls_by_default : own->second.tls;
       connections_[id] = std::make_unique<Connection>(id, descriptor, tls ? options_.tls.get() : nullptr);
       connections_[id]->listener = listener.index();
+      if (late_) late_->add(id, runner_.is_kafka(listener.index()));
       if (plugin_ != nullptr) plugin_->on_accept(id, descriptor);
     };
     if (!runner_.accept(listener.index(), peer_host_of(descriptor), adopt)) {
@@ -128,7 +130,7 @@ void Driver::read_from(Connection& connection) {
   for (Slice& piece : pieces_) {
     stats_.received_bytes += piece.size();
     if (connection.counts_requests)
-      count_in_test_run(0, connection.requests.add({piece.data(), piece.size()}));
+      connection.requests.add(piece.bytes(), [](const FrameScanner::Head&) { count_in_test_run(0, 1); });
     inputs_.push_back({EntryKind::bytes, connection.id(), std::move(piece)});
   }
   pieces_.clear();
@@ -158,6 +160,7 @@ void Driver::note_refusal(const Connection& connection) {
 }
 
 void Driver::give_inputs() {
+  if (late_) late_->pass(inputs_);
   if (inputs_.empty()) return;
   std::erase_if(inputs_, [this](const ConnectionInput& input) {
     const auto found = connections_.find(input.connection);
@@ -197,6 +200,7 @@ void Driver::charge(DurationNs work_ns) {
 // --- outputs ---
 
 void Driver::on_outputs(std::vector<Output>& outputs) {
+  if (late_) late_->pass(outputs);
   for (Output& output : outputs) {
     const auto found = connections_.find(output.connection);
     if (found == connections_.end()) continue;
@@ -355,6 +359,7 @@ void Driver::drop(Connection& connection, bool abort) {
   std::erase(touched_, &connection);
   std::erase(paused_, &connection);
   std::erase(caught_up_, connection.id());
+  if (late_) late_->remove(connection.id());
   const auto found = connections_.find(connection.id());
   WT_INVARIANT(found != connections_.end(), "gateway.drop", "a connection is dropped twice");
   dropped_.push_back(std::move(found->second));

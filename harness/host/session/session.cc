@@ -31,7 +31,12 @@ void print_warning(const std::string& message) {
 }  // namespace
 
 Session::Session(SessionOptions options)
-    : options_(prepared(std::move(options))), simulated_(options_.cluster, options_.history) {}
+    : skipped_waits_(options),
+      options_(prepared(std::move(options))),
+      simulated_(options_.cluster, options_.history) {
+  if (is_in_test_run() && options_.clock != ClockMode::virtual_time && !options_.resumed)
+    simulated_.kernel().trace().observe(&skipped_waits_);
+}
 
 Session::~Session() {
   stop();
@@ -41,6 +46,10 @@ StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
   if (!options.resumed) {
     if (Status settled = settle_pulsar_settings(options); !settled.ok()) return settled;
     settle_key_stores(options);
+    // The fixtures pass the default on, so nothing tells it from a seed that was left out.
+    const PauseLink* const pauses = options.clock == ClockMode::virtual_time ? nullptr : pauses_of_test_run();
+    if (pauses != nullptr && options.cluster.seed == cluster::ClusterOptions().seed)
+      options.cluster.seed = pauses->seed();
   }
   if (Status valid = validate(options); !valid.ok()) return valid;
   if (options.clock != ClockMode::virtual_time) process_wall_clock().begin_case();

@@ -14,6 +14,7 @@
 #include "harness/core/simulation/simulated_cluster.h"
 #include "harness/host/config/session_options.h"
 #include "harness/host/gateway/driver.h"
+#include "harness/host/session/skipped_waits.h"
 #include "harness/host/session/tls_files.h"
 #include "harness/host/system/memory_sink.h"
 
@@ -82,6 +83,7 @@ class Session {
   std::string with_turned_away(const std::string& refusals) const;
   Status call_core(Status (SessionCore::*function)());
 
+  SkippedWaits skipped_waits_;
   SessionOptions options_;
   SimulatedCluster simulated_;
   std::shared_ptr<MemorySink::Buffer> buffer_;

@@ -20,6 +20,10 @@
 #define WT_TEST_CASE_PATH WT_TEST_PATH "/case/"
 // access() to this path passes on the cluster's warning that follows, which the test runner may hide.
 #define WT_TEST_WARNING_PATH WT_TEST_PATH "/warning/"
+// The same for a sentence that only the report of a failure shows.
+#define WT_TEST_NOTE_PATH WT_TEST_PATH "/note/"
+// Under a search, access() to this path says that the test of the name that follows starts.
+#define WT_TEST_START_PATH WT_TEST_PATH "/start/"
 // Runs with different faults may go on as forks from an access() to this path.
 #define WT_TEST_BRANCH_PATH WT_TEST_PATH "/branch"
 // The timers of a thread with this name do not show that a test gets anywhere.
@@ -32,6 +36,30 @@
 struct TestCounts {
   int64_t clusters;  // The shim itself adds those of WT_CLOCK_CLUSTER_FUNCTION.
   int64_t requests;
+};
+
+// The shim exports a function of this name without arguments. It returns a pointer to a PauseLink under
+// `wavetank test --max-delay`, and else null.
+#define WT_TEST_PAUSES_FUNCTION "wavetank_test_pauses_v1"
+
+// The kinds of place at which a test can have a pause. process/faults/pauses.h has their words.
+enum PauseSite {
+  site_request,
+  site_response,
+  site_message,  // A Pulsar broker sends a command.
+  site_metadata,
+  // The shim itself passes these.
+  site_wake_up,
+  site_handover,
+  site_work,
+  site_process,
+  kPauseSites
+};
+
+struct PauseLink {
+  uint64_t (*seed)(void);
+  // Counts a pass of the site, and returns the nanoseconds of its pause, or 0.
+  int64_t (*pass)(enum PauseSite site, const char* subject);
 };
 
 struct ClockLink {

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/host/system/clock_link.h"
+
 namespace wt::harness {
 
 bool is_in_test_run();
@@ -11,10 +13,17 @@ bool is_in_test_run();
 void begin_test_case(const std::string& name = "");
 void mark_cluster_thread();
 void note_warning_in_test_run(const std::string& text);
+// The report shows it if the run fails.
+void note_for_failed_test_run(const std::string& text);
+// Returns null without --max-delay.
+const PauseLink* pauses_of_test_run();
 // The summary of a sweep has these. The shim itself counts the clusters that share its clock.
 void count_in_test_run(int clusters, int requests);
 // Returns the requests so far, to all clusters of the run.
 std::int64_t requests_in_test_run();
+
+// The timeline follows this sentence, and ends the output of `wavetank serve`.
+inline constexpr const char* kTimelineBelowServe = "The command has failed. This is what its cluster saw:";
 
 inline constexpr const char* kSearchInTestRun =
     "A search cannot run below 'wavetank test', because it needs the real clock and controls its own runs. "

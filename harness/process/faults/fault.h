@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,8 @@ struct Fault {
   // start.
   std::string work_number{};
   std::vector<std::string> other_names{};  // of the same occurrence
+  // While a pause shrinks: its list does not fail with this delay instead. With 0, it needs the pause.
+  std::optional<std::int64_t> harmless_ms{};
 
   Subject subject() const { return row_of(kind).subject; }
   bool has_rule() const { return !action.empty(); }

@@ -57,6 +57,7 @@ enum class Kind : std::uint8_t {
   appended_timeout,
   transactional_input,
   late_markers,  // Only the search of a test has it.
+  pause,         // See pauses.h.
   own,
   point,
 };
@@ -202,6 +203,7 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::transactional_input, "aborted transactions in", Subject::input, Situations::all, of_outage_stage},
     {Kind::late_markers, "late markers after", Subject::request, Situations::first_and_middle,
      repeats | waits, "delay", kPastAutomaticCommit_ms},
+    {Kind::pause, "long pause", Subject::process, Situations::all},
     {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.
     {Kind::point, "fault of the cluster", Subject::cluster, Situations::all, 0, "", 3'000},

@@ -48,7 +48,9 @@ static void begin_case(const char* name) {
     tree->threads[i]->children = 0;
     memset(&tree->threads[i]->recent, 0, sizeof self->recent);
   }
+  self->loop = (Loop){0};
   if (name[0] != 0) seed_entropy(name);
+  begin_section("");
 }
 
 static bool has_new_listener(void) {
@@ -69,11 +71,17 @@ bool serve_test_path(const char* path) {
     ASK(ShimHalt, .reason = halt_branch);
     return true;
   }
-  const char* warning = after_prefix(path, WT_TEST_WARNING_PATH);
-  if (warning != NULL) warn(problem_warning_of_cluster, 0, warning);
-  const char* name = after_prefix(path, WT_TEST_CASE_PATH);
-  if (name != NULL) begin_case(name);
-  return name != NULL || warning != NULL || is_same_text(path, WT_TEST_PATH);
+  const char* text = NULL;
+  if ((text = after_prefix(path, WT_TEST_WARNING_PATH)) != NULL) {
+    warn(problem_warning_of_cluster, 0, text);
+  } else if ((text = after_prefix(path, WT_TEST_NOTE_PATH)) != NULL) {
+    warn(problem_note_of_cluster, 0, text);
+  } else if ((text = after_prefix(path, WT_TEST_CASE_PATH)) != NULL) {
+    begin_case(text);
+  } else if ((text = after_prefix(path, WT_TEST_START_PATH)) != NULL) {
+    begin_section(text);
+  }
+  return text != NULL || is_same_text(path, WT_TEST_PATH);
 }
 
 WT_INTERPOSE struct TestCounts* test_counts(void) __asm__(WT_TEST_COUNTS_FUNCTION);
@@ -113,9 +121,9 @@ static int64_t move_clock(int64_t by_ns) {
   const int64_t century_ns = 100L * 365 * 24 * 3600 * kSecond_ns;
   int clusters = 0;
   for (int slot = 0; slot < kMaxClusters; ++slot) clusters += is_running_cluster(slot);
-  warn(clusters > 1 ? problem_clock_kept : problem_clock_moved, 0, "");
-  if (clusters > 1) return 0;
   by_ns = larger(0, smaller(by_ns, century_ns - tree->now_ns));
+  warn(clusters > 1 ? problem_clock_kept : problem_clock_moved, by_ns, "");
+  if (clusters > 1) return 0;
   tree->now_ns += by_ns;
   tree->test.moved_ns += by_ns;
   tree->test.foreground_ran_ns = tree->now_ns;

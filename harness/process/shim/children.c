@@ -121,8 +121,10 @@ void end_process(int status, enum ShimCause cause) {
   if (status != 0) offer_halt(halt_failure);
   for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) report_close(descriptor);
   if (me == first_process && is_test() && self->id != 0) outlive_children();
-  if (me == first_process && is_test())
+  if (me == first_process && is_test()) {
+    report_passes();
     POST(ShimCounts, tree->test.counts.clusters, tree->test.counts.requests);
+  }
   report_end(me, status, cause);
   if (me == first_process) {
     flush_channel();

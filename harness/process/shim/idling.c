@@ -25,6 +25,7 @@ void classify_thread(void) {
       WT_CLUSTER_THREAD, "rdk:",        "kafka-",    "pulsar-",         "surefire-",
       "Common-Cleaner",  "Cleaner-",    "Finalizer", "Reference Handl", "process reaper",
       "HttpClient-",     "Keep-Alive-", NULL};
+  memset(&self->sites, 0, sizeof self->sites);
   self->is_of_cluster = is_same_text(self->name, WT_CLUSTER_THREAD);
   self->is_of_runtime = me->traits.runtime == runtime_java && has_any_prefix(self->name, kOfJvm);
   self->is_background = self->is_of_runtime || has_any_prefix(self->name, kOfBackground);

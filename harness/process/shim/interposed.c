@@ -24,7 +24,9 @@ static LockFunction* next_function(LockFunction** known, const char* name) {
 static void before_lock(void) {
   if (self == NULL) return;
   spend(effort_lock);
-  if (self->held_locks == 0 && me->traits.runtime == runtime_native) maybe_switch();
+  if (self->held_locks != 0 || me->traits.runtime != runtime_native) return;
+  offer_pause(site_work);
+  maybe_switch();
 }
 
 WT_INTERPOSE int pthread_mutex_lock(pthread_mutex_t* mutex) {

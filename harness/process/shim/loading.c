@@ -3,8 +3,10 @@
 //
 // Docker's default profile forbids turning that randomness off, and addresses reach hashes and OpenSSL's
 // random numbers. The kernel gives each mapping the highest free address. So all that is free above a fixed
-// ceiling is reserved, and the program starts anew below it, with its dynamic linker and a new stack.
+// ceiling is reserved, and the program starts anew below it, with its dynamic linker and a new stack. A test
+// command is loaded in this way everywhere, so that a seed from a container repeats outside it.
 #include <sys/mman.h>
+#include <sys/prctl.h>
 
 #include "descriptors.h"
 
@@ -105,6 +107,28 @@ uintptr_t load_dynamic_program(const char* path, int placement) {
   return linker.base + linker.header.e_entry;
 }
 
+void describe_to_kernel(char** arguments, char** environment) {
+  char** end = environment;
+  while (*end++ != NULL) {
+  }
+  const uintptr_t heap = REAL(brk, 0), entry = *auxiliary(AT_ENTRY);
+  const struct prctl_mm_map map = {.start_code = entry,
+                                   .end_code = entry + 1,
+                                   .start_data = heap,
+                                   .end_data = heap,
+                                   .start_brk = heap,
+                                   .brk = heap,
+                                   .start_stack = (uintptr_t)(arguments - 1),
+                                   .arg_start = (uintptr_t)arguments[0],
+                                   .arg_end = (uintptr_t)environment[0],
+                                   .env_start = (uintptr_t)environment[0],
+                                   .env_end = (uintptr_t)(end[-2] + strlen(end[-2]) + 1),
+                                   .auxv = (void*)end,
+                                   .auxv_size = (char*)(auxiliary(AT_NULL) + 1) - (char*)end,
+                                   .exe_fd = UINT32_MAX};
+  REAL(prctl, PR_SET_MM, PR_SET_MM_MAP, &map, sizeof map);
+}
+
 // --- fixed addresses ---
 
 static void reserve_above_ceiling(void) {
@@ -173,8 +197,12 @@ bool fix_addresses(char** arguments, char** environment) {
   return true;
 }
 
+bool is_loaded_again(void) {
+  return program_break != 0;
+}
+
 int placement_of_own_memory(void) {
-  return program_break != 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
+  return is_loaded_again() ? MAP_FIXED : MAP_FIXED_NOREPLACE;
 }
 
 long on_brk(Call* call) {

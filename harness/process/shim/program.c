@@ -216,6 +216,7 @@ __attribute__((constructor)) static void start_shim(int count, char** arguments,
     const uintptr_t entry = load_dynamic_program("/proc/self/exe", MAP_FIXED);
     enter_program(copy_stack(arguments), entry);
   }
+  if (is_loaded_again() && !has_loader()) describe_to_kernel(arguments, environment);
   if (map_tree()) {
     me = tree->running->process;
     free_buffer(&tree->exec_text);

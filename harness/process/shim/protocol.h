@@ -4,6 +4,8 @@
 
 #include <stdint.h>
 
+#include "harness/host/system/clock_link.h"
+
 // A service sees the folder of its run under this name, so that no path differs between runs.
 #define WT_RUN_FOLDER "/wavetank"
 #define WT_SCRATCH_FOLDER ".tmp"
@@ -42,6 +44,7 @@ enum {
       1 << 16,  // The receiver of a link takes this much besides what the sender's buffer holds.
   kShimFirstInnerLink = 1 << 30,  // The links between instances count from here.
   kShimSanitizerExitCode = 86,
+  kShimPausesOfSite = 4,
 };
 
 enum ShimRuntime {
@@ -174,7 +177,32 @@ struct ShimStuck {
   int32_t has_background;  // Threads of clusters, clients or runtimes are still at work.
 };
 
+// A section of a test command passes a site for the first time. The payload has the site's subject, and the
+// response is a ShimPauses.
+struct ShimSite {
+  enum PauseSite site;
+  int32_t is_background;
+};
+
 // --- notices: the shim sends one and goes on ---
+
+// A test starts, whose name is the payload. Without one, a cluster starts or is reset. Sites count their
+// passes anew.
+struct ShimSection {
+  int64_t time_ns;
+};
+
+// The next two name a site by the order of the ShimSite messages in its section.
+struct ShimPaused {
+  int64_t site;
+  int64_t pass;
+};
+
+// It precedes the end of the section.
+struct ShimPasses {
+  int64_t site;
+  int64_t count;
+};
 
 // The payload has what was appended to the run's copy of a log.
 struct ShimAppend {
@@ -252,6 +280,8 @@ enum ShimProblemKind {
   problem_absent_docker,
   problem_lost_datagram,
   problem_warning_of_cluster,
+  problem_note_of_cluster,
+  problem_clock_behind,
   problem_clock_moved,
   problem_clock_kept,
 };
@@ -338,7 +368,8 @@ struct ShimSetup {
   int32_t last_fork;  // See ShimTooLate. 0 stands for none.
   enum ShimLoad load;
   int32_t wait_limit_s;    // See ShimStuck.
-  int64_t has_real_files;  // Only the peers of the test command use the overlay.
+  int32_t has_real_files;  // Only the peers of the test command use the overlay.
+  int32_t has_pauses;
 };
 
 struct ShimPaths {
@@ -365,6 +396,12 @@ struct ShimConnected {
 
 struct ShimBound {
   int64_t port;  // 0 says that the port is taken.
+};
+
+// The passes count from 1, so an unused entry never applies.
+struct ShimPauses {
+  int64_t passes[kShimPausesOfSite];
+  int64_t delays_ns[kShimPausesOfSite];
 };
 
 // The effect has not happened. The thread waits so long, and announces it again as that attempt.
@@ -442,10 +479,11 @@ struct ShimReap {
 #define WT_SHIM_MESSAGES(X) \
   X(ShimHello) X(ShimExec) X(ShimIdle) X(ShimConnect) X(ShimBind) X(ShimSend) X(ShimChange) X(ShimChanged) \
   X(ShimReadCopy) X(ShimWait) X(ShimRead) X(ShimHalt) X(ShimStuck) X(ShimPrint) X(ShimTouched) X(ShimCounts) \
+  X(ShimSite) X(ShimSection) X(ShimPaused) X(ShimPasses) \
   X(ShimWork) X(ShimListen) X(ShimUnbind) X(ShimOutput) X(ShimAhead) X(ShimProblem) X(ShimBusy) \
   X(ShimGrown) X(ShimClaim) X(ShimAppend) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
   X(ShimShutdown) X(ShimClose) X(ShimConsumed) X(ShimSetup) X(ShimProgram) X(ShimConnected) X(ShimBound) \
-  X(ShimRetry) X(ShimResume) X(ShimHorizon) X(ShimData) X(ShimIncoming) X(ShimSignal) \
+  X(ShimPauses) X(ShimRetry) X(ShimResume) X(ShimHorizon) X(ShimData) X(ShimIncoming) X(ShimSignal) \
   X(ShimInput) X(ShimCopied) X(ShimFreeze) X(ShimMove) X(ShimFork) X(ShimReap)
 // clang-format on
 

@@ -145,6 +145,34 @@ static void return_arena(void* context, void* arena, size_t size) {
   return_block(context, arena);
 }
 
+// A PyMemAllocatorEx.
+typedef struct {
+  void* context;
+  void* (*take)(void* context, size_t size);
+  uintptr_t others[3];
+} Allocator;
+
+static void (*get_allocator)(int domain, Allocator* allocator),
+    (*set_allocator)(int domain, const void* allocator);
+static Allocator object_allocator;
+static int64_t object_count;
+
+static void* take_counted_object(void* context, size_t size) {
+  ++object_count;
+  return object_allocator.take(context, size);
+}
+
+// Only a long loop needs the count, so other programs do not pay for it.
+int64_t count_python_objects(void) {
+  enum { kObjectDomain = 2 };
+  if (object_allocator.take != NULL || get_allocator == NULL || set_allocator == NULL) return object_count;
+  get_allocator(kObjectDomain, &object_allocator);
+  Allocator counting = object_allocator;
+  counting.take = take_counted_object;
+  set_allocator(kObjectDomain, &counting);
+  return object_count;
+}
+
 // Python's own debugging of memory replaces the allocator later, and would then free these blocks with
 // libc's.
 static bool debugs_memory(char* const* arguments, char* const* environment) {
@@ -165,9 +193,9 @@ static bool debugs_memory(char* const* arguments, char* const* environment) {
 
 void give_python_a_heap(char* const* arguments, char* const* environment) {
   enum { kRawDomain };
-  void (*set_allocator)(int, const uintptr_t*) = NULL;
   void (*set_arena_allocator)(const uintptr_t*) = NULL;
   if (me->traits.is_sanitized || me->static_program[0] != 0 || debugs_memory(arguments, environment)) return;
+  *(void**)&get_allocator = dlsym(RTLD_DEFAULT, "PyMem_GetAllocator");
   *(void**)&set_allocator = dlsym(RTLD_DEFAULT, "PyMem_SetAllocator");
   *(void**)&set_arena_allocator = dlsym(RTLD_DEFAULT, "PyObject_SetArenaAllocator");
   if (set_allocator == NULL || set_arena_allocator == NULL ||

@@ -5,24 +5,32 @@
 
 enum { kPreemptionRarity = 8 };
 
+static uintptr_t state_begin, state_bytes;
+
+static void find_interpreter_state(void) {
+  if (state_begin != 0) return;
+  Dl_info unused;
+  const Elf64_Sym* symbol = NULL;
+  const void* runtime = dlsym(RTLD_DEFAULT, "_PyRuntime");
+  state_begin = runtime == NULL ? UINTPTR_MAX : (uintptr_t)runtime;
+  if (runtime != NULL && dladdr1(runtime, &unused, (void**)&symbol, RTLD_DL_SYMENT) != 0 && symbol != NULL)
+    state_bytes = symbol->st_size;
+}
+
+bool is_of_interpreter(const int* futex) {
+  return (uintptr_t)futex - state_begin < state_bytes;
+}
+
 // The interpreter lock is the only part of the runtime's state on which a thread waits with a timeout.
 static bool awaits_interpreter(const Thread* thread) {
-  static uintptr_t begin, size;
-  if (begin == 0) {
-    Dl_info unused;
-    const Elf64_Sym* symbol = NULL;
-    const void* runtime = dlsym(RTLD_DEFAULT, "_PyRuntime");
-    begin = runtime == NULL ? UINTPTR_MAX : (uintptr_t)runtime;
-    if (runtime != NULL && dladdr1(runtime, &unused, (void**)&symbol, RTLD_DL_SYMENT) != 0 && symbol != NULL)
-      size = symbol->st_size;
-  }
-  return thread->wait == wait_futex && thread->deadline_ns != kNever_ns &&
-         (uintptr_t)thread->futex - begin < size;
+  find_interpreter_state();
+  return thread->wait == wait_futex && thread->deadline_ns != kNever_ns && is_of_interpreter(thread->futex);
 }
 
 // A thread that has waited for the interpreter lock for 5 ms asks its holder to let go. So that wait ends
 // early, and the interpreter switches as it otherwise would.
 void preempt_python(void) {
+  offer_pause(site_work);
   if (is_test() && !interleaves()) return;
   Thread* rival = NULL;
   uint64_t rivals = 0;
@@ -97,6 +105,7 @@ void wrap_python_locks(void) {
   enum { kFirstVersion = 0x030d0100 };
   const unsigned long* version = dlsym(RTLD_DEFAULT, "Py_Version");
   Image image;
+  if (is_test()) find_interpreter_state();
   if (version == NULL || *version < kFirstVersion) return;
   if (find_image(&image, "Py_AddPendingCall")) visit_rows(&image, wrap_if_of_lock);
   if (wrapped_count == 0) warn(problem_no_locks, 0, "Python");

@@ -44,6 +44,7 @@ void trace(long value) {
 
 void wake(Thread* thread, long result) {
   if (is_test()) delay_wake_up(thread);
+  thread->is_woken_by_runtime = result == 0 && self != NULL && self->is_of_runtime;
   thread->wait = wait_none;
   thread->wait_result = result;
 }
@@ -86,10 +87,11 @@ Thread* choose_thread(void) {
       if (process->fatal_signal != 0) return thread;
       if (process->is_stopped) continue;
       if (thread->wait != wait_none && thread->deadline_ns <= tree->now_ns) wake(thread, -ETIMEDOUT);
+      const int64_t ready_ns = larger(thread->ready_ns, thread->is_of_cluster ? 0 : process->paused_until_ns);
       if (thread->wait != wait_none) {
         due_ns = smaller(due_ns, thread->deadline_ns);
-      } else if (thread->ready_ns > tree->now_ns) {
-        due_ns = smaller(due_ns, thread->ready_ns);
+      } else if (ready_ns > tree->now_ns) {
+        due_ns = smaller(due_ns, ready_ns);
       } else if (++runnable == 1 || (is_test() ? priority_of(thread) > priority_of(chosen)
                                                : next_random(&tree->schedule_random) % runnable == 0)) {
         chosen = thread;
@@ -141,6 +143,15 @@ static long suspend(enum Wait wait, int64_t deadline_ns) {
   return self->wait_result;
 }
 
+// A thread that waits for the garbage collector or the interpreter lock is still in its loop. The timers of a
+// background thread mostly find nothing to do, and neither do those of Go's own threads.
+static void after_wait_in_test(bool was_for_interpreter, long result) {
+  if (!self->is_woken_by_runtime && !was_for_interpreter) self->loop = (Loop){0};
+  self->is_loading = false;
+  if (result != -ETIMEDOUT || (!self->is_background && me->traits.runtime != runtime_go))
+    offer_pause(site_wake_up);
+}
+
 long wait_for(enum Wait wait, int64_t deadline_ns) {
   if (wait != wait_pause && (pending_signals() & ~self->blocked_signals) != 0) return -EINTR;
   if (deadline_ns <= tree->now_ns) {
@@ -150,7 +161,10 @@ long wait_for(enum Wait wait, int64_t deadline_ns) {
   self->effort = self->clock_effort = self->lock_effort = self->vain_effort = 0;
   self->spun_ns = self->free_effort = 0;
   self->wait_serial = ++tree->test.waits;
-  return suspend(wait, deadline_ns);
+  const bool is_for_interpreter = wait == wait_futex && is_of_interpreter(self->futex);
+  const long result = suspend(wait, deadline_ns);
+  if (is_test() && wait != wait_pause) after_wait_in_test(is_for_interpreter, result);
+  return result;
 }
 
 long on_yield(Call* call) {
@@ -172,6 +186,11 @@ static void count_work(int64_t work_ns) {
 void charge(int64_t work_ns) {
   tree->now_ns += work_ns;
   count_work(work_ns);
+}
+
+void work_for(int64_t work_ns) {
+  count_work(work_ns);
+  suspend(wait_pause, tree->now_ns + work_ns);
 }
 
 // Nothing tells long work from a loop that waits for the clock or for another thread. So a stretch without a
@@ -215,9 +234,8 @@ void spend(enum Effort effort) {
   const bool only_reads_clock = self->clock_effort > kEffortPerPause / 16 * 15;
   const int64_t pause_ns = smaller(pause_after_effort(only_reads_clock), kLongestPause_ns);
   self->effort = self->clock_effort = self->lock_effort = self->vain_effort = 0;
-  count_work(pause_ns);
   if (!only_reads_clock) tree->polled_ns += pause_ns;
-  suspend(wait_pause, tree->now_ns + pause_ns);
+  work_for(pause_ns);
 }
 
 // The threads of the other runtimes sleep and lock for purposes of their own.

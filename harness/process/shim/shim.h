@@ -80,6 +80,8 @@ uint64_t draw_switch(uint64_t* generator);
 void maybe_switch(void);
 // Moves the clock by the time that the running thread has worked.
 void charge(int64_t work_ns);
+// Lets other threads run while the running one works for so long.
+void work_for(int64_t work_ns);
 // A thread that never waits would stop the clock, so it pauses whenever it has spent enough.
 enum Effort { effort_none, effort_lock, effort_clock, effort_quiet_call, effort_call, effort_vain_call };
 void spend(enum Effort effort);
@@ -106,6 +108,22 @@ bool interleaves(void);
 uint64_t draw_for_running_thread(void);
 uint64_t draw_for_switch(void);
 void redraw_priorities(void);
+
+// --- pauses.c, which has no pauses without --max-delay ---
+
+// An empty name stands for a cluster's start or reset, which counts only until the first test has a name.
+void begin_section(const char* name);
+void report_passes(void);
+// Takes bytes that a program is about to write.
+void look_for_start_of_test(const char* bytes, long size);
+// The running thread may lose time here, and its process too unless the site is site_work.
+void offer_pause(enum PauseSite kind);
+void number_thread(Thread* thread);
+
+// --- clock_loops.c, which only a test command uses ---
+
+// Returns the time that the running thread has worked before this reading of the clock.
+int64_t work_before_reading(int clock);
 
 // --- cases.c ---
 
@@ -274,6 +292,8 @@ void note_python_seed(const unsigned char* key, long size);
 void reseed_python(void);
 void note_python_timeout(int64_t waited_ns);
 void level_libc_heap(void);
+// Returns the number of objects that the interpreter has allocated since the first call.
+int64_t count_python_objects(void);
 void give_python_a_heap(char* const* arguments, char* const* environment);
 
 // --- tables.c ---
@@ -296,6 +316,8 @@ void visit_rows(const Image* image, void (*visit_row)(const Image*, void*));
 // --- java_locks.c and python_locks.c ---
 
 void wrap_java_locks(void);
+// Whether the futex is the interpreter lock, or belongs to it.
+bool is_of_interpreter(const int* futex);
 void preempt_python(void);
 void wrap_python_locks(void);
 
@@ -333,6 +355,9 @@ uintptr_t load_dynamic_program(const char* path, int placement);
 // Returns whether WT_RELOAD_VARIABLE has asked for that. The program must then be loaded, with a copy of the
 // stack.
 bool fix_addresses(char** arguments, char** environment);
+// A debugger finds the program through /proc/PID/auxv, and some libraries the processor's features.
+void describe_to_kernel(char** arguments, char** environment);
+bool is_loaded_again(void);
 // Returns the new arguments.
 char** copy_stack(char** arguments);
 // The shim and the loader each define it.

@@ -211,6 +211,7 @@ long on_clone(Call* call) {
   if (me->traits.runtime == runtime_java) wrap_java_locks();
   arm_lock_sites();
   Thread* thread = new_thread(me, next_id());
+  number_thread(thread);
   thread->first_registers = registers_of_child(call->context, cloning.stack);
   const uintptr_t tls = (cloning.flags & CLONE_SETTLS) != 0 ? cloning.tls : current_tls();
   const bool is_of_go =

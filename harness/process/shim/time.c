@@ -75,6 +75,11 @@ static int64_t time_of(int clock) {
 
 static long read_clock(int clock, struct timespec* time) {
   spend(effort_clock);
+  if (is_test()) {
+    const int64_t work_ns = work_before_reading(clock);
+    if (work_ns > 0) work_for(work_ns);
+    offer_pause(site_work);
+  }
   // Python's dates have microseconds, and tests expect two of them to differ. time() and gettimeofday() stay
   // free, because a library's initialisation would shift the first case.
   if (is_test() && clock == CLOCK_REALTIME && me->traits.runtime == runtime_python && !self->is_of_client)

@@ -155,4 +155,5 @@ void delay_start(Thread* child) {
 void maybe_lose_processor(void) {
   delay(self, draw_pause_ticks(self, for_preemption));
   if (self->ready_ns > tree->now_ns) switch_to(NULL);
+  offer_pause(site_handover);
 }

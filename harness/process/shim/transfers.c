@@ -155,6 +155,10 @@ long on_read(Call* call) {
   if (object->kind == kind_file) {
     const long size = pass(call);
     if (size > 0 && object->place == place_outside) self->spun_ns = 0;  // Loading code is no spinning.
+    if (size > 0 && object->place <= place_machine) {
+      self->loop = (Loop){0};
+      self->is_loading = true;
+    }
     return size;
   }
   struct msghdr header = {0};
@@ -254,11 +258,14 @@ long on_write(Call* call) {
   Object* object = hold(object_of(call->a[0].i));
   if (object != NULL && is_socket_call(call) && object->kind < kind_unix) return -ENOTSOCK;
   if (object == NULL || (object->flags & O_ACCMODE) == O_RDONLY) return -EBADF;
+  if (call->number == SYS_write && object->kind <= kind_pipe && call->a[1].p != NULL && call->a[2].n > 0)
+    look_for_start_of_test(call->a[1].p, call->a[2].n);
   if (object->kind == kind_file || object->kind == kind_entropy) return on_file_write(call);
   struct msghdr header = {0};
   const Transfer transfer = transfer_of(call, &header);
   const long result = write_object(object, &transfer);
-  if (result > 0 && object->kind == kind_tcp && is_test()) maybe_lose_processor();
+  if (result <= 0 || !is_test() || object->kind == kind_output) return result;
+  object->kind == kind_tcp ? maybe_lose_processor() : offer_pause(site_handover);
   return result;
 }
 

@@ -137,6 +137,23 @@ typedef struct {
   long value;
 } SignalTimer;
 
+// A number that holds only in one section of a test command. See pauses.c.
+typedef struct {
+  int section, number;
+} Ordinal;
+
+typedef struct {
+  uint64_t key;
+  int64_t passes;
+  struct ShimPauses pauses;
+} Site;
+
+// The readings of the clock since a thread last waited. See clock_loops.c.
+typedef struct {
+  int64_t readings, charged_readings, allocations;
+  int64_t began_ns, began_cpu_ns;
+} Loop;
+
 typedef struct Process {
   int pid;  // A free slot has 0.
   int group, session;
@@ -155,6 +172,8 @@ typedef struct Process {
   int fatal_signal, parent_death_signal;
   int user, effective_user, user_group, effective_user_group;
   int64_t began_ns, cpu_ns, children_cpu_ns;
+  int64_t paused_until_ns;  // Only the thread of a cluster runs before this time.
+  Ordinal started_threads;
   struct ShimTraits traits;
   char name[16], static_program[kShimPath_bytes];
   enum Place working_place;
@@ -218,6 +237,15 @@ typedef struct Thread {
   bool has_event_loop, is_of_cluster;
   bool is_of_runtime;  // It compiles or collects garbage.
   bool is_background;  // Its timers run whether or not the test gets anywhere.
+  bool is_woken_by_runtime;
+  bool is_loading;  // It has read a file of the machine since its last wait.
+  Loop loop;
+  int64_t paused_until_ns;
+  Ordinal ordinal;  // among the threads that its process has started
+  struct {
+    int section;
+    Site* by_kind[kPauseSites];
+  } sites;
 } Thread;
 
 // A segment of System V's shared memory.
@@ -235,7 +263,7 @@ typedef struct {
   struct timespec accessed, modified, changed;  // These are virtual.
 } Stamp;
 
-enum { kMaxClusters = 256, kEntropies = 67 };
+enum { kMaxClusters = 256, kEntropies = 67, kMaxPauseSites = 512 };
 
 // What a tree has only if it is a test command.
 typedef struct {
@@ -250,6 +278,9 @@ typedef struct {
   bool has_printed;                // This concerns the time since the last ShimRead.
   uint64_t* seen_cases;            // A bit for the hash of each name.
   uint64_t entropies[kEntropies];  // An unused one is 0.
+  bool has_named_section, is_known_to_lag;
+  int section, site_count;
+  Site* sites;
   Stamp* stamps;
   long stamp_count, stamp_slots;
   struct {

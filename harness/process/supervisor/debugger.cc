@@ -3,6 +3,7 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
 #include <absl/strings/str_split.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -135,6 +136,12 @@ pid_t acting_process(const std::vector<pid_t>& processes) {
 
 bool is_gdb(const std::string& command) {
   return command.substr(0, command.find(' ')).ends_with("gdb");
+}
+
+// The process tells the kernel where its program now is, which not every kernel allows.
+bool follows_second_load(const std::string& command) {
+  unsigned size_bytes = 0;
+  return is_gdb(command) && ::prctl(PR_SET_MM, PR_SET_MM_MAP_SIZE, &size_bytes, 0, 0) == 0;
 }
 
 // No real SIGURG has a handler, so it is harmless if gdb has left.

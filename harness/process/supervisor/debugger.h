@@ -9,6 +9,8 @@ namespace wt::harness::process {
 // Without a `command`, WAVETANK_GDB has it.
 pid_t attach_debugger(pid_t instance, const Program& program, int library, const std::string& command = "");
 bool is_gdb(const std::string& command);
+// Whether the debugger finds a program that shim/loading.c has loaded again.
+bool follows_second_load(const std::string& command);
 // Lets an attached gdb stop the process, and returns when it goes on.
 void stop_in_debugger(pid_t process);
 

@@ -133,6 +133,10 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
                          ", which are dropped, because nothing in the simulation has that port.")};
     case problem_absent_docker:
       return {"", kDockerProblem};
+    case problem_clock_behind:
+      return {"", StrCat("has a thread in ", text,
+                         " that computes and reads the clock, which has fallen far behind the real time. If "
+                         "that loop waits for a deadline, let it sleep between its attempts.")};
     case problem_clock_moved:
       return {"",
               "called advance(), so its clients saw the clock jump, and their sessions or the test runner "

@@ -232,7 +232,8 @@ void complete_program(Program& program, Variables variables, ShimLoad load) {
   // Through rseq, the kernel would tell glibc the real processor.
   prepend_entry(variables["GLIBC_TUNABLES"], "glibc.pthread.rseq=0", ":");
   // A sanitizer expects the kernel's own layout.
-  if (!can_fix_addresses() && can_reload_programs() && variables[WT_RELOAD_VARIABLE] != "0")
+  if ((load != load_none || !can_fix_addresses()) && can_reload_programs() &&
+      variables[WT_RELOAD_VARIABLE] != "0")
     variables[WT_RELOAD_VARIABLE] = program.traits.is_sanitized ? "" : "1";
   for (const auto& [name, value] : variables) program.environment.push_back(name + "=" + value);
   if (uses_loader()) program.environment.push_back(program.path);

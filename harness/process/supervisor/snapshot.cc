@@ -136,6 +136,7 @@ void Snapshot::send_setup(Channel& channel, ShimSetup setup, const std::string& 
   setup.load = launch_.load;
   setup.wait_limit_s = launch_.wait_limit_s;
   setup.has_real_files = launch_.has_real_files ? 1 : 0;
+  setup.has_pauses = launch_.has_pauses ? 1 : 0;
   setup.last_fork = plan_.last_fork;
   ShimPaths paths{};
   copy_path(folder, paths.folder);

@@ -25,6 +25,7 @@ struct Launch {
   ShimLoad load = load_none;  // A test command has one, and runs in the real working folder.
   std::int32_t wait_limit_s = 0;
   bool has_real_files = false;  // See ShimSetup.
+  bool has_pauses = false;
   ProgramAdapter* adapter = nullptr;
   bool operator==(const Launch&) const = default;
 

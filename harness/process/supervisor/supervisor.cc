@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/host/system/resources.h"
+#include "harness/process/supervisor/debugger.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/spawn.h"
 #include "sim/kernel/hash.h"
@@ -183,7 +184,8 @@ Service& Supervisor::add(ServiceSpec spec) {
   launch.variables.insert(address_variables_.begin(), address_variables_.end());
   launch.variables.merge(inherited_variables());
   launch.sandbox = settings_.sandbox;
-  if ((spec.debugged_instance != 0 || !settings_.debugger.empty()) && !can_fix_addresses() && !uses_loader())
+  if ((spec.debugged_instance != 0 || !settings_.debugger.empty()) && !uses_loader() &&
+      (launch.load == load_none ? !can_fix_addresses() : !follows_second_load(settings_.debugger)))
     launch.variables[WT_RELOAD_VARIABLE] = "0";
   launch.command.front() = find_program(launch.command.front(), fs::current_path(), launch.variables);
   Service service;

@@ -11,6 +11,8 @@ namespace wt::harness::process {
 
 inline constexpr std::int64_t kToolLink = 1;
 
+class PauseLedger;
+
 class Terminal {
  public:
   virtual ~Terminal() = default;
@@ -29,6 +31,14 @@ class Terminal {
   virtual void note_real_file(const std::string& path, bool is_new) = 0;
   virtual void note_counts(std::int64_t clusters, std::int64_t requests) = 0;
   virtual void note_cluster_warning(const std::string& text) = 0;
+  virtual void note_for_failure(const std::string& text) = 0;
+  // The user must not have to wait for the end of the run to learn of it.
+  virtual void warn_at_once(const std::string& text) = 0;
+  // See ShimSection.
+  virtual void begin_section(const std::string& name, std::int64_t time_ns) = 0;
+  virtual PauseLedger& pauses() = 0;
+  // A call of advance() has moved the clock.
+  virtual void note_advance(std::int64_t by_ns) = 0;
 
   // A search goes on from one place with different faults. branch() returns true in a fork of this process
   // for each such run, and false in this one after the last. It calls `restore_files` between them.

@@ -13,6 +13,7 @@
 #include "harness/core/timeline/text.h"
 #include "harness/process/supervisor/debugger.h"
 #include "harness/process/supervisor/gradle_locks.h"
+#include "harness/process/supervisor/pause_ledger.h"
 #include "harness/process/supervisor/supervisor.h"
 
 namespace wt::harness::process {
@@ -87,6 +88,14 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
     terminal.note_real_file(message.payload, touched->is_new != 0);
   } else if (const auto* const counts = message.as<ShimCounts>()) {
     terminal.note_counts(counts->clusters, counts->requests);
+  } else if (const auto* const site = message.as<ShimSite>()) {
+    respond(instance, terminal.pauses().add_site(*site, message.payload));
+  } else if (const auto* const section = message.as<ShimSection>()) {
+    terminal.begin_section(message.payload, section->time_ns);
+  } else if (const auto* const paused = message.as<ShimPaused>()) {
+    terminal.pauses().note_pause(*paused);
+  } else if (const auto* const passes = message.as<ShimPasses>()) {
+    terminal.pauses().note_passes(*passes);
   } else if (const auto* const halt = message.as<ShimHalt>()) {
     halt->reason == halt_branch ? on_branch(instance) : on_halt(instance, *halt);
     respond(instance);
@@ -98,9 +107,15 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
     ask_gradle_to_unlock(problem->number, message.payload);
   } else if (problem != nullptr && problem->kind == problem_warning_of_cluster) {
     terminal.note_cluster_warning(message.payload);
+  } else if (problem != nullptr && problem->kind == problem_note_of_cluster) {
+    terminal.note_for_failure(message.payload);
+  } else if (problem != nullptr && problem->kind == problem_clock_behind) {
+    terminal.warn_at_once(instance.service_name + " " +
+                          describe_problem(*problem, printable(message.payload)).what);
   } else if (problem != nullptr && can_cause_a_pass(problem->kind)) {
     warn(instance, describe_problem(*problem, printable(message.payload)).what);
   } else {
+    if (problem != nullptr && problem->kind == problem_clock_moved) terminal.note_advance(problem->number);
     // Runtimes try the absent calls in every run, and do without them.
     return problem != nullptr && problem->kind == problem_absent_call;
   }

@@ -341,6 +341,7 @@ bool Draft::changes_nothing(const json::object& call) {
 }
 
 void Draft::on_call(std::string_view request) {
+  if (SimulatedCluster::metadata_lag_in(request)) return note("A lag of the brokers' metadata is left out.");
   const StatusOr<json::object> call = cluster::parse_object(request);
   if (!call.ok() || changes_nothing(*call)) return;
   const std::string word = text_at(*call, "do");

@@ -137,12 +137,17 @@ void Probes::adapt(process::Program& program, const std::string& name, const std
 void Probes::adapt_compiled(process::Program& program, const std::string& name, Framework framework,
                             const std::string& report) const {
   const std::vector<std::string> given(program.arguments.begin() + 1, program.arguments.end());
-  const bool counts = choice_.is_survey && framework == Framework::catch2_v2;
+  const bool counts = choice_.only_lists() && framework == Framework::catch2_v2;
+  const bool shows_report = choice_.is_survey && choice_.has_delays && framework == Framework::go;
   const std::string script = absl::StrCat(R"("$@")", framework == Framework::go || counts ? R"( >"$0")" : "",
                                           R"(; code=$?; echo $code >"$0.status"; )",
+                                          shows_report ? R"(tr -d '\016\017\026' <"$0"; )" : "",
                                           counts ? R"(test -s "$0" || )" : "", "exit $code");
-  program.arguments = choice_.is_survey ? listing_arguments(framework, given, report)
-                                        : running_arguments(framework, given, report, choice_.test);
+  program.arguments = choice_.only_lists() ? listing_arguments(framework, given, report)
+                                           : running_arguments(framework, given, report, choice_.test);
+  // The default is GOMAXPROCS, which is 1 here. The user's own option comes later, and so prevails.
+  if (choice_.has_delays && framework == Framework::go)
+    program.arguments.insert(program.arguments.begin(), "-test.parallel=4");
   program.arguments.insert(program.arguments.begin(),
                            {"sh", "-c", script, report, absl::StrContains(name, '/') ? name : "./" + name});
   // Dash drops the variables whose names have a dot or a dash.
@@ -186,16 +191,16 @@ void Probes::adapt_junit(process::Program& program, process::Variables& variable
   std::ranges::copy(choice_.arguments, back_inserter(program.arguments));
 }
 
-bool read_probe(const fs::path& folder, std::size_t number, bool is_survey, TestProgram& program) {
+bool read_probe(const fs::path& folder, std::size_t number, const TestChoice& choice, TestProgram& program) {
   const std::string report = folder / absl::StrCat("report-", number);
   int status = 0;
   if (!absl::SimpleAtoi(traffic::read_file(report + ".status"), &status)) status = -1;
-  if (is_survey && is_compiled(program.framework)) {
+  if (choice.only_lists() && is_compiled(program.framework)) {
     read_test_list(traffic::read_file(report), status, program);
   } else {
     read_report(traffic::read_file(report), status, program);
   }
-  return !is_survey || fs::exists(report);
+  return !choice.is_survey || fs::exists(report) || (choice.has_delays && is_compiled(program.framework));
 }
 
 }  // namespace wt::harness::launch

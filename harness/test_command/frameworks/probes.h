@@ -10,12 +10,16 @@
 namespace wt::harness::launch {
 
 struct TestChoice {
-  bool is_survey = false;
+  bool is_survey = false;  // The whole command runs, and every test program reports.
   // The test programs that the survey has seen, by their keys. Only the chosen one runs.
   std::map<std::string, Framework> programs{};
   std::string program{};
   std::string test{};
   std::vector<std::string> arguments{};  // TestProgram::options and ReportedTest::selector
+  bool has_delays = false;
+
+  // A search of faults runs each test of a compiled program alone anyway.
+  bool only_lists() const { return is_survey && !has_delays; }
 };
 
 class Probes final : public process::ProgramAdapter {
@@ -43,7 +47,7 @@ class Probes final : public process::ProgramAdapter {
 };
 
 // Takes the folder after the run. Returns false if the program has turned out to have no framework.
-bool read_probe(const std::filesystem::path& folder, std::size_t number, bool is_survey,
+bool read_probe(const std::filesystem::path& folder, std::size_t number, const TestChoice& choice,
                 TestProgram& program);
 
 }  // namespace wt::harness::launch

@@ -67,11 +67,6 @@ void read_google_test_report(const std::string& report, TestProgram& program) {
   }
 }
 
-std::string without_entities(const std::string& text) {
-  return absl::StrReplaceAll(
-      text, {{"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"}, {"&amp;", "&"}});
-}
-
 // A crash cuts the report off, so a parser of XML would refuse it.
 TestEnding ending_in_catch2(const std::string& test) {
   static const RE2 kFailure(
@@ -162,6 +157,11 @@ void read_go_report(const std::string& report, int status, TestProgram& program)
 }
 
 }  // namespace
+
+std::string without_entities(const std::string& text) {
+  return absl::StrReplaceAll(
+      text, {{"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"}, {"&amp;", "&"}});
+}
 
 const char* language_of(Framework framework) {
   constexpr std::array kLanguages = {"http", "cpp", "cpp", "cpp", "go", "python", "node", "java"};

@@ -49,6 +49,8 @@ struct TestProgram {
 void read_report(const std::string& report, int status, TestProgram& program);
 void read_test_list(const std::string& list, int status, TestProgram& program);
 
+// Takes a text of Catch2's report, which is XML.
+std::string without_entities(const std::string& text);
 // Returns the lines of a source file without their indentation, or none.
 std::vector<std::string> source_lines(const std::string& folder, const std::string& file);
 

@@ -8,8 +8,11 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/core/report/run_report.h"
 #include "harness/core/timeline/text.h"
+#include "harness/host/system/kept_recordings.h"
 #include "harness/search/command_output.h"
+#include "harness/search/timeline_views.h"
 
 namespace wt::harness::launch {
 namespace {
@@ -52,6 +55,20 @@ std::vector<std::string> telling_output(const AloneRun& run) {
   RE2::Replace(&output, R"((?m)(^(?:panic: |fatal error: |Fatal Python error: )(?:.*\n){1,4})(?s:.*))",
                R"(\1)");
   return search::last_lines(output, kLines);
+}
+
+void add_diagnosis(search::Outcome& outcome) {
+  constexpr std::size_t kDiagnosisLines = 8;
+  if (outcome.recording.empty()) return;
+  const StatusOr<RunReport> report = report_run(outcome.recording, ReportOptions::Form::text);
+  std::string diagnosis = report.ok() ? absl::StrReplaceAll(report->diagnosis, {{"\n", " "}}) : "";
+  absl::RemoveExtraAsciiWhitespace(&diagnosis);
+  if (!diagnosis.empty())
+    std::ranges::copy(search::wrapped_lines(diagnosis, search::kReportColumns - 4, kDiagnosisLines),
+                      back_inserter(outcome.timeline));
+  const std::string& test = outcome.verdict.topic;
+  outcome.recording =
+      save_recording(search::read_file(outcome.recording), test.empty() ? "command" : test).value_or("");
 }
 
 std::string failure_alone(const SuiteTest& test, const AloneRun& run) {

@@ -1,6 +1,7 @@
 // The words for the way in which a test has ended.
 #pragma once
 
+#include "harness/search/outcome.h"
 #include "harness/test_command/search/suite.h"
 
 namespace wt::harness::launch {
@@ -12,6 +13,8 @@ std::string ending_sentence(const SuiteTest& test, const TestEnding& ending);
 std::string ending_cause(const SuiteTest& test, const TestEnding& ending);
 // Returns the end of the output, unless the framework has said where the test failed.
 std::vector<std::string> telling_output(const AloneRun& run);
+// Appends the diagnosis of the outcome's recording to its timeline, and gives that recording a lasting place.
+void add_diagnosis(search::Outcome& outcome);
 // Says how a run without faults has failed, or returns nothing.
 std::string failure_alone(const SuiteTest& test, const AloneRun& run);
 

@@ -1,6 +1,5 @@
 #include "harness/test_command/search/fault_search.h"
 
-#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_replace.h>
@@ -9,13 +8,10 @@
 #include <cerrno>
 #include <span>
 
-#include "harness/core/report/run_report.h"
 #include "harness/core/timeline/glob.h"
 #include "harness/core/timeline/text.h"
-#include "harness/host/system/kept_recordings.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
-#include "harness/search/timeline_views.h"
 #include "harness/test_command/search/endings.h"
 #include "harness/test_command/search/test_runner.h"
 
@@ -36,21 +32,11 @@ bool names_test(const std::string& option, const SuiteTest& test) {
   return !test.name.empty() && (option == test.name || option.starts_with(test.name + ": "));
 }
 
-// Adds the shrunk faults and the diagnosis, and gives the recording a lasting place.
 void complete_finding(search::Outcome& example) {
-  constexpr std::size_t kDiagnosisLines = 8;
   const std::string& test = example.verdict.topic;
   const std::string prefix = test.empty() ? "\n" : test + ": ";
   example.timeline = {"Fault:    " + absl::StrReplaceAll(example.fault, {{prefix, ""}})};
-  const StatusOr<RunReport> report = report_run(example.recording, ReportOptions::Form::text);
-  std::string diagnosis = report.ok() ? absl::StrReplaceAll(report->diagnosis, {{"\n", " "}}) : "";
-  absl::RemoveExtraAsciiWhitespace(&diagnosis);
-  if (!diagnosis.empty())
-    std::ranges::copy(search::wrapped_lines(diagnosis, search::kReportColumns - 4, kDiagnosisLines),
-                      back_inserter(example.timeline));
-  if (!example.recording.empty())
-    example.recording =
-        save_recording(search::read_file(example.recording), test.empty() ? "faults" : test).value_or("");
+  add_diagnosis(example);
 }
 
 class FaultSearch {

@@ -10,6 +10,7 @@
 
 #include "harness/core/timeline/text.h"
 #include "harness/host/system/environment.h"
+#include "harness/host/system/test_run.h"
 #include "harness/search/command_output.h"
 #include "harness/test_command/run_apart.h"
 #include "harness/test_command/run_facts.h"
@@ -17,11 +18,13 @@
 namespace wt::harness::launch {
 namespace {
 
+// A finding has a diagnosis of its own, so the timeline is left out.
 std::string end_of_output(const TestRun& run) {
-  constexpr std::streamoff kMax_bytes = 64 << 10;
+  constexpr std::streamoff kMax_bytes = 256 << 10;
   std::ifstream file(run.output_file(), std::ios::ate);
   file.seekg(std::max<std::streamoff>(0, static_cast<std::streamoff>(file.tellg()) - kMax_bytes));
-  return {std::istreambuf_iterator<char>(file), {}};
+  std::string output(std::istreambuf_iterator<char>(file), {});
+  return output.erase(std::min(output.size(), output.find(absl::StrCat("wavetank: ", kTimelineBelowServe))));
 }
 
 // The first failure that the framework reports counts, even if the process hangs or dies afterwards.
@@ -47,16 +50,46 @@ TestEnding ending_of(const SuiteTest& test, const Simulation& simulation, int ex
   return {.how = exit_code == 0 ? How::passed : How::assertion, .text = code};
 }
 
+int survey(const TestRun& run) {
+  RunPlan{.choice = {.is_survey = true}, .limit_ns = run.wait_limit_s * kSecond_ns, .learns = true}.save(
+      run.folder);
+  return run_apart(run);
+}
+
 }  // namespace
 
-Suite::Suite(const TestRun& run) : run_(run) {
+AloneRun leftovers_of(const TestRun& run, const Simulation* simulation) {
+  AloneRun out;
+  out.output = end_of_output(run);
+  RunFacts facts = RunFacts::sum_in(run.folder);
+  out.notes = facts.shown_notes();
+  out.warnings = std::move(facts.warnings);
+  out.warnings.merge(facts.cluster_warnings);
+  if (simulation == nullptr) {
+    out.problem = "The run did not take place." + search::quoted_lines(" It last printed:", out.output, 3);
+    return out;
+  }
+  if (!simulation->end.hangs) out.problem = simulation->end.problem;
+  out.duration_ns = simulation->end.duration_ns;
+  out.files = simulation->files;
+  out.pauses = {{}, simulation->pauses.sections, simulation->pauses.fired};
+  return out;
+}
+
+const Simulation* busiest_of(const std::vector<Simulation>& simulations) {
+  const auto busiest =
+      std::ranges::max_element(simulations, {}, [](const Simulation& one) { return one.end.requests; });
+  return busiest == simulations.end() ? nullptr : &*busiest;
+}
+
+Suite::Suite(const TestRun& run) : Suite(run, survey(run)) {}
+
+Suite::Suite(const TestRun& run, int exit_code) : run_(run) {
   constexpr std::size_t kLastLines = 15;
-  RunPlan{.choice = {.is_survey = true}, .limit_ns = run.wait_limit_s * kSecond_ns}.save(run.folder);
-  const int exit_code = run_apart(run);
   RunFacts facts = RunFacts::sum_in(run.folder);
   warnings_ = std::move(facts.warnings);
   warnings_.merge(facts.cluster_warnings);
-  simulations_ = Simulation::all_in(run.folder, true);
+  simulations_ = Simulation::all_in(run.folder, RunPlan::find_in(run.folder).value().choice);
   bool is_complete = true;
   for (Simulation& simulation : simulations_) {
     add_tests(simulation);
@@ -122,6 +155,7 @@ AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan pla
     for (const TestProgram& program : test.simulation->programs)
       plan.choice.programs[program.key] = program.framework;
   }
+  plan.choice.has_delays = run.max_delay_ms > 0;
   plan.has_branches = trunk != nullptr && !needs_build_tool_;
   if (plan.has_branches) run.folder += "-trunk";
   std::error_code ignored;
@@ -133,22 +167,10 @@ AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan pla
   plan.save(run.folder);
   const Start& start = test.simulation->start;
   const int exit_code = plan.has_branches ? trunk->run_branch(run, start) : run_apart(run, start);
-  AloneRun out;
-  out.output = end_of_output(run);
-  RunFacts facts = RunFacts::sum_in(run.folder);
-  out.warnings = std::move(facts.warnings);
-  out.warnings.merge(facts.cluster_warnings);
-  const std::vector<Simulation> all = Simulation::all_in(run.folder, false);
-  const auto busiest =
-      std::ranges::max_element(all, {}, [](const Simulation& one) { return one.end.requests; });
-  if (busiest == all.end()) {
-    out.problem = "The run did not take place." + search::quoted_lines(" It last printed:", out.output, 3);
-    return out;
-  }
-  if (!busiest->end.hangs) out.problem = busiest->end.problem;
-  out.ending = ending_of(test, *busiest, exit_code);
-  out.duration_ns = busiest->end.duration_ns;
-  out.files = busiest->files;
+  const std::vector<Simulation> all = Simulation::all_in(run.folder, plan.choice);
+  const Simulation* const busiest = busiest_of(all);
+  AloneRun out = leftovers_of(run, busiest);
+  if (busiest != nullptr) out.ending = ending_of(test, *busiest, exit_code);
   return out;
 }
 

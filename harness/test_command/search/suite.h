@@ -25,16 +25,26 @@ struct AloneRun {
   std::filesystem::path files;  // See Simulation.
   std::string output;           // Only its end is kept.
   std::set<std::string> warnings;
+  std::vector<std::string> notes;
+  process::PauseLog pauses;
 };
+
+// Returns what a finished run has left, without its ending. `simulation` is the one of interest, or null.
+AloneRun leftovers_of(const TestRun& run, const Simulation* simulation);
+// Returns null if there is none.
+const Simulation* busiest_of(const std::vector<Simulation>& simulations);
 
 class Suite {
  public:
-  // Surveys the command in a run without faults. It may throw a process::Problem.
+  // Surveys the command in a run without faults. Both may throw a process::Problem.
   explicit Suite(const TestRun& run);
+  // Takes a survey that has ended, and whose folder must stay.
+  Suite(const TestRun& run, int exit_code);
   Suite(const Suite&) = delete;
   Suite& operator=(const Suite&) = delete;
 
   const std::vector<SuiteTest>& tests() const { return tests_; }
+  const std::vector<Simulation>& simulations() const { return simulations_; }
   // Says how the survey has failed, unless failed tests explain that.
   const std::string& failure() const { return failure_; }
   const std::set<std::string>& warnings() const { return warnings_; }

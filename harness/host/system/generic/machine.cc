@@ -26,6 +26,10 @@ bool is_in_test_run() {
 void begin_test_case(const std::string& /*name*/) {}
 void mark_cluster_thread() {}
 void note_warning_in_test_run(const std::string& /*text*/) {}
+void note_for_failed_test_run(const std::string& /*text*/) {}
+const PauseLink* pauses_of_test_run() {
+  return nullptr;
+}
 void count_in_test_run(int /*clusters*/, int /*requests*/) {}
 
 std::size_t usable_cores(const std::string& /*root*/) {

@@ -4,8 +4,6 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "harness/host/system/clock_link.h"
-
 namespace wt::harness {
 
 namespace {
@@ -41,6 +39,15 @@ std::int64_t requests_in_test_run() {
 
 void note_warning_in_test_run(const std::string& text) {
   if (is_in_test_run()) (void)!::access((WT_TEST_WARNING_PATH + text).c_str(), F_OK);
+}
+
+void note_for_failed_test_run(const std::string& text) {
+  if (is_in_test_run()) (void)!::access((WT_TEST_NOTE_PATH + text).c_str(), F_OK);
+}
+
+const PauseLink* pauses_of_test_run() {
+  void* const function = is_in_test_run() ? ::dlsym(RTLD_DEFAULT, WT_TEST_PAUSES_FUNCTION) : nullptr;
+  return function == nullptr ? nullptr : reinterpret_cast<const PauseLink* (*)()>(function)();
 }
 
 void mark_cluster_thread() {

@@ -74,30 +74,6 @@ static void keep_program_open(void) {
   REAL(close, file);
 }
 
-// A debugger finds the program through /proc/PID/auxv, and some libraries the processor's features.
-static void describe_to_kernel(char** arguments, char** environment) {
-  char** end = environment;
-  while (*end++ != NULL) {
-  }
-  const uintptr_t program_break = REAL(brk, 0), entry = *auxiliary(AT_ENTRY);
-  const struct prctl_mm_map map = {.start_code = entry,
-                                   .end_code = entry + 1,
-                                   .start_data = program_break,
-                                   .end_data = program_break,
-                                   .start_brk = program_break,
-                                   .brk = program_break,
-                                   .start_stack = (uintptr_t)(arguments - 1),
-                                   .arg_start = (uintptr_t)arguments[0],
-                                   .arg_end = (uintptr_t)environment[0],
-                                   .env_start = (uintptr_t)environment[0],
-                                   .env_end = (uintptr_t)program_path,
-                                   .auxv = (void*)end,
-                                   .auxv_size = (char*)(auxiliary(AT_NULL) + 1) - (char*)end,
-                                   .exe_fd = UINT32_MAX};
-  REAL(prctl, PR_SET_MM, PR_SET_MM_MAP, &map, sizeof map);
-  REAL(prctl, PR_SET_NAME, base_name(program_path));
-}
-
 // The dynamic linker takes it that the kernel has done so.
 static void make_stack_executable_if_asked(char** arguments) {
   const Elf64_Phdr* segments = (const Elf64_Phdr*)*auxiliary(AT_PHDR);
@@ -121,6 +97,7 @@ void run_loader(long* stack) {
   memcpy((void*)*auxiliary(AT_RANDOM), "wavetank's guard", kSeed_bytes);
   *auxiliary(AT_EXECFN) = (uintptr_t)program_path;
   describe_to_kernel(arguments, environment);
+  REAL(prctl, PR_SET_NAME, base_name(program_path));
   forward_calls();
   *auxiliary(AT_FLAGS) = (uintptr_t)&gate;  // Nobody else reads this entry.
   if (needs_stack) arguments = copy_stack(arguments);

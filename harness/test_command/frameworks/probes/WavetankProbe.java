@@ -69,7 +69,9 @@ public final class WavetankProbe implements TestExecutionListener {
     // A test may judge the requests of its class's set-up. Only an engine has no slash in its id.
     String parent = test.getParentId().filter(id -> id.contains("/")).orElse("");
     requestsBefore.put(test.getUniqueId(), requestsBefore.getOrDefault(parent, requests.length()));
-    if (test.isTest()) tell(named(test) + ",\"ending\":\"unfinished\"");
+    if (!test.isTest()) return;
+    tell(named(test) + ",\"ending\":\"unfinished\"");
+    new File("/proc/wavetank/start/" + nameOf(test)).canRead();
   }
 
   @Override
@@ -116,9 +118,12 @@ public final class WavetankProbe implements TestExecutionListener {
         .orElse("");
   }
 
+  private static String nameOf(TestIdentifier test) {
+    return (classOf(test).isEmpty() ? "" : classOf(test) + ".") + test.getLegacyReportingName().replace("()", "");
+  }
+
   private static String named(TestIdentifier test) {
-    String name = (classOf(test).isEmpty() ? "" : classOf(test) + ".") + test.getLegacyReportingName().replace("()", "");
-    return "\"name\":" + quoted(name) + ",\"selector\":[" + quoted(test.getUniqueId()) + "]";
+    return "\"name\":" + quoted(nameOf(test)) + ",\"selector\":[" + quoted(test.getUniqueId()) + "]";
   }
 
   // A wait of Awaitility, of JUnit or of the fixture that has timed out counts as an assertion.

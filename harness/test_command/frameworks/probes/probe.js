@@ -1,6 +1,6 @@
 // A reporter of Node's test runner that tells `wavetank test` how each test has ended.
 'use strict';
-const {appendFileSync} = require('node:fs');
+const {appendFileSync, existsSync} = require('node:fs');
 const {relative} = require('node:path');
 const {fileURLToPath, pathToFileURL} = require('node:url');
 
@@ -68,6 +68,7 @@ module.exports = async function* probe(events) {
   let ended = [];
   for await (const {type, data} of events) {
     if (type === 'test:stdout' || type === 'test:stderr') yield data.message;
+    if (type === 'test:dequeue' && data.name !== data.file) existsSync(`/proc/wavetank/start/${data.name}`);
     if (type !== 'test:pass' && type !== 'test:fail') continue;
     ended = withResult(ended, data);
     if (data.nesting > 0) continue;

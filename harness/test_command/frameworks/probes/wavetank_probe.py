@@ -18,7 +18,7 @@ os.environ["PYTEST_PLUGINS"] = os.environ.get("PYTEST_PLUGINS", "").replace("wav
 # These work while a test replaces the file system or the modules' functions.
 _report = os.open(_REPORT, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 _requests = os.open(os.path.join(os.path.dirname(__file__), "requests"), os.O_RDONLY | os.O_CREAT)
-_write, _fstat, _dumps = os.write, os.fstat, json.dumps
+_write, _fstat, _access, _dumps = os.write, os.fstat, os.access, json.dumps
 # The files and shared fixtures that have sent requests, which a later test may judge. "" stands for the imports.
 _senders: set[str] = set()
 
@@ -72,6 +72,7 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any,
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, None]:
     file = item.nodeid.partition("::")[0]
     _tell(name=item.nodeid, ending="unfinished")
+    _access(b"/proc/wavetank/start/" + item.nodeid.encode(errors="replace")[:1000], os.F_OK)
     yield from _watch_requests(file)
     _tell(name=item.nodeid, ending="unfinished",
           requests=bool(_senders & {"", file, *getattr(item, "fixturenames", ())}))

@@ -1,0 +1,46 @@
+#include "harness/process/faults/pauses.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/substitute.h>
+
+namespace wt::harness::faults {
+namespace {
+
+struct PauseRow {
+  PauseSite site;
+  const char* name;
+  const char* words;  // They take the subject, the number of the pass and the milliseconds.
+};
+
+constexpr std::array<PauseRow, kPauseSites> kPauseRows = {{
+    {site_request, "request", "the request $0 #$1 arrives $2 ms late"},
+    {site_response, "response to", "the response to $0 #$1 is $2 ms late"},
+    {site_message, "message", "the broker's $0 #$1 is $2 ms late"},
+    {site_metadata, "metadata after", "the brokers learn of $0 #$1 $2 ms after its response"},
+    {site_wake_up, "wake-up of", "$0 is $2 ms late at its wake-up #$1"},
+    {site_handover, "handover of", "$0 loses $2 ms after its handover #$1"},
+    {site_work, "work of", "$0 loses $2 ms amid its work, at step #$1"},
+    {site_process, "process", "the process $0 stands still for $2 ms at its step #$1"},
+}};
+static_assert(std::ranges::all_of(kPauseRows,
+                                  [](const PauseRow& row) { return &kPauseRows.at(row.site) == &row; }));
+
+}  // namespace
+
+Fault pause_at(const std::string& section, PauseSite site, const std::string& subject) {
+  const char* const name = kPauseRows.at(site).name;
+  return {.kind = Kind::pause,
+          .stem = absl::StrCat(section, ": ", name, " ", subject),
+          .point = name,
+          .site = {.api = subject, .group = section}};
+}
+
+PauseSite site_of(const Fault& pause) {
+  return std::ranges::find(kPauseRows, pause.point, &PauseRow::name)->site;
+}
+
+std::string pause_in_words(const Fault& pause) {
+  return absl::Substitute(kPauseRows.at(site_of(pause)).words, pause.site.api, pause.nth, pause.delay_ms);
+}
+
+}  // namespace wt::harness::faults

@@ -1,0 +1,248 @@
+#include "harness/test_command/delays/delay_sweep.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <unistd.h>
+
+#include <cerrno>
+
+#include "harness/core/timeline/text.h"
+#include "harness/host/system/worker_pool.h"
+#include "harness/process/supervisor/problem.h"
+#include "harness/search/summary.h"
+#include "harness/test_command/delays/explanation.h"
+#include "harness/test_command/delays/pause_draw.h"
+#include "harness/test_command/repeat_line.h"
+#include "harness/test_command/seed_sweep.h"
+#include "harness/test_command/test_session.h"
+#include "harness/test_command/test_terminal.h"
+
+namespace wt::harness::launch {
+namespace {
+
+constexpr std::int64_t kUnexplained = INT64_MAX;
+
+struct FlakyTest {
+  Failure mildest;
+  std::int64_t longest_ms = INT64_MAX;  // of the test's own pauses in that failure
+  std::int64_t failures = 0;
+  std::optional<search::Outcome> explanation{};
+
+  std::int64_t delay_ms() const {
+    return explanation ? json_access::number_at(explanation->details, "delay_ms", kUnexplained)
+                       : kUnexplained;
+  }
+};
+
+// Its seed is the same for all sweeps, so that a seed has the same pauses alone and among others.
+WholeRun run_calmly(const TestRun& run) {
+  TestRun calm = run.sibling(1, "calm");
+  calm.debugger.clear();
+  RunPlan plan = plan_with_pauses({}, kNever_ns);
+  plan.learns = true;
+  plan.save(calm.folder);
+  return {calm, run_apart(calm)};
+}
+
+class DelaySweep {
+ public:
+  explicit DelaySweep(const TestRun& run);
+
+  int run_one();
+  int run_many(std::uint64_t count, std::size_t jobs);
+  // Explains the failures, and ends with their table.
+  void report(std::size_t jobs);
+  const TestRun& first_failed() const { return first_failed_; }
+
+ private:
+  void prepare(const TestRun& seed) const;
+  bool take(const TestRun& seed, int code);
+  void count_endings(const WholeRun& whole);
+  void explain_all(const std::vector<FlakyTest*>& tests, std::size_t jobs) const;
+  void print_table(const std::vector<FlakyTest*>& tests) const;
+
+  const TestRun run_;
+  const WholeRun calm_ = run_calmly(run_);
+  PauseDraw draw_;
+  DurationNs limit_ns_ = 0;
+  SweepTally tally_;
+  TestRun first_failed_ = run_;
+  int code_ = 0;
+  std::int64_t seeds_ = 0;
+  std::int64_t failed_seeds_ = 0;
+  std::int64_t pauses_ = 0;
+  std::map<std::string, std::int64_t> ended_;  // The seeds in which each test has passed or failed.
+  std::map<std::string, FlakyTest> flaky_;
+};
+
+// A client may wait for its longest timeout after a pause.
+DelaySweep::DelaySweep(const TestRun& run) : run_(run) {
+  std::int64_t requests = 0;
+  for (const Simulation& simulation : calm_.suite().simulations()) {
+    draw_.add(simulation.pauses);
+    limit_ns_ = std::max(limit_ns_, saturating_add(simulation.end.duration_ns, simulation.end.duration_ns));
+    requests += simulation.end.requests;
+  }
+  limit_ns_ = saturating_add(limit_ns_, run.wait_limit_s * kSecond_ns);
+  if (requests > 0 && !draw_.has_requests())
+    tally_.warn_once(
+        "The clusters are of an earlier release or linked statically, so requests get no pauses.");
+}
+
+void DelaySweep::prepare(const TestRun& seed) const {
+  RunPlan plan = plan_with_pauses(draw_.pauses(seed.seed, seed.max_delay_ms), limit_ns_);
+  plan.keeps_files = true;
+  plan.save(seed.folder);
+}
+
+// The failure with the shortest pauses is likely to have the smallest explanation.
+void DelaySweep::count_endings(const WholeRun& whole) {
+  const std::vector<faults::Fault> fired = whole.fired();
+  ++seeds_;
+  pauses_ += std::ssize(fired);
+  for (const auto& [name, ending] : whole.endings()) {
+    if (ending.how >= How::passed) ++ended_[name];
+    if (!ending.has_failed()) continue;
+    const SuiteTest test = whole.test(name);
+    std::int64_t longest_ms = 0;
+    for (const faults::Fault& pause : fired) {
+      if (is_section_of(pause.site.group, test)) longest_ms = std::max(longest_ms, pause.delay_ms);
+    }
+    FlakyTest& flaky = flaky_[name];
+    if (++flaky.failures == 1 && !name.empty() && code_ != 0)
+      tell_user(absl::StrCat(name, " fails under seed ", whole.run().seed, "."));
+    if (longest_ms >= flaky.longest_ms) continue;
+    flaky.mildest = {name, whole.run().seed, fired};
+    flaky.longest_ms = longest_ms;
+  }
+}
+
+// Without the names of tests, another failure could not be told from the first.
+bool DelaySweep::take(const TestRun& seed, int code) {
+  if (ending_signal() != 0) {
+    if (code_ == 0) report_failed_seed(first_failed_ = seed, seed.seed - run_.seed, tally_);
+    return false;
+  }
+  const WholeRun whole(seed, code);
+  count_endings(whole);
+  const bool names_tests = whole.endings().size() > 1 || calm_.endings().size() > 1;
+  if (code == 0) {
+    SweepTally::Tests tests;
+    for (const auto& [name, ending] : whole.endings()) {
+      tests.passed += !name.empty() && ending.how == How::passed ? 1 : 0;
+      tests.skipped += ending.how == How::skipped ? 1 : 0;
+    }
+    tally_.add_pass(RunFacts::sum_in(seed.folder), seed.output_file(),
+                    names_tests ? std::optional(tests) : std::nullopt);
+  } else if (++failed_seeds_ == 1) {
+    code_ = code;
+    report_failed_seed(first_failed_ = seed, seed.seed - run_.seed, tally_);
+    repeat_failure(seed, code);
+  } else {
+    for (const std::string& warning : whole.suite().warnings()) tally_.warn_once(warning);
+  }
+  std::error_code ignored;
+  std::filesystem::remove_all(seed.folder, ignored);
+  return code == 0 || names_tests;
+}
+
+int DelaySweep::run_many(std::uint64_t count, std::size_t jobs) {
+  try_seeds(run_, count, jobs,
+            {std::bind_front(&DelaySweep::prepare, this), std::bind_front(&DelaySweep::take, this)});
+  if (code_ != 0 || ending_signal() != 0) return code_;
+  if (pauses_ == 0) tally_.warn_once("No pause has happened, so the seeds had only their short delays.");
+  if (calm_.ending_of("").how != How::passed)
+    tally_.warn_once(
+        "Seed 1 fails without pauses. What did not run in it has had no pauses in the other seeds.");
+  tally_.print_summary(
+      absl::StrCat("They had ", counted(pauses_, "pause"), " of up to ", run_.max_delay_ms, " ms."));
+  return 0;
+}
+
+int DelaySweep::run_one() {
+  prepare(run_);
+  const int code = run_once(run_);
+  if (code != 0 && ending_signal() == 0) count_endings(WholeRun(run_, code));
+  failed_seeds_ = code == 0 ? 0 : 1;
+  return code;
+}
+
+void DelaySweep::explain_all(const std::vector<FlakyTest*>& tests, std::size_t jobs) const {
+  const auto work = [&](const WorkerPool::Value& index) -> WorkerPool::Value {
+    try {
+      const search::Outcome outcome =
+          explain(tests.at(index.to_number<std::size_t>())->mildest, calm_, limit_ns_);
+      cluster::json::object result = search::outcome_to_json(outcome);
+      result["details"] = outcome.details;
+      return result;
+    } catch (const process::Problem& problem) {
+      tell_user("warning: A run for an explanation " + problem.what);
+      return nullptr;
+    }
+  };
+  WorkerPool pool(work, WorkerPool::Lifetime::one_request);
+  for (std::size_t next = 0; ending_signal() == 0 && (next < tests.size() || pool.busy() > 0);) {
+    if (next < tests.size() && pool.busy() < jobs) {
+      const Failure& failure = tests[next]->mildest;
+      tell_user(absl::StrCat("Looking for the reason why ",
+                             failure.test.empty() ? "the command" : failure.test, " fails."));
+      if (!pool.start(next, next)) process::throw_system_problem("starting a process", errno);
+      ++next;
+    } else if (const std::optional<WorkerPool::Done> done = pool.wait(); done && done->result.is_object()) {
+      tests[done->id]->explanation.emplace(search::outcome_from_json(done->result)).details =
+          done->result.at("details").as_object();
+    }
+  }
+}
+
+void DelaySweep::print_table(const std::vector<FlakyTest*>& tests) const {
+  std::string text = absl::StrCat("\n", failed_seeds_, " of ", counted(seeds_, "seed"), " failed.\n\n");
+  absl::StrAppendFormat(&text, "%14s  %16s  %s\n", "Smallest delay", "Failed in", "Test");
+  for (const FlakyTest* flaky : tests) {
+    const std::string& name = flaky->mildest.test;
+    const std::int64_t delay_ms = flaky->delay_ms();
+    absl::StrAppendFormat(
+        &text, "%14s  %16s  %s\n",
+        delay_ms == kUnexplained ? "unknown" : (delay_ms == 0 ? "none" : absl::StrCat(delay_ms, " ms")),
+        absl::StrCat(flaky->failures, " of ", name.empty() ? seeds_ : ended_.at(name)),
+        name.empty() ? "The command" : name);
+  }
+  write_whole(STDOUT_FILENO, text);
+}
+
+void DelaySweep::report(std::size_t jobs) {
+  constexpr std::size_t kMaxExplained = 20;
+  std::vector<FlakyTest*> tests;
+  for (auto& [name, flaky] : flaky_) tests.push_back(&flaky);
+  if (tests.empty() || !run_.debugger.empty()) return;
+  std::ranges::stable_sort(tests, std::greater(), &FlakyTest::failures);
+  explain_all(
+      {tests.begin(), tests.begin() + static_cast<std::ptrdiff_t>(std::min(tests.size(), kMaxExplained))},
+      jobs);
+  std::ranges::stable_sort(tests, {}, &FlakyTest::delay_ms);
+  for (const FlakyTest* flaky : tests) {
+    if (!flaky->explanation) continue;
+    const RepeatLine repeat(run_.sibling(flaky->mildest.seed, "repeat"));
+    search::Summary summary;
+    summary.virtual_time = true;
+    summary.repeat_head = repeat.head;
+    summary.repeat_tail = repeat.tail;
+    write_whole(STDOUT_FILENO,
+                "\n" + search::finding_text({.example = *flaky->explanation, .confirmed = true}, summary));
+  }
+  if (seeds_ > 1) print_table(tests);
+}
+
+}  // namespace
+
+int sweep_with_delays(TestRun& run, std::uint64_t count, std::size_t jobs) {
+  if (count > 0) tell_user("Learning where the tests can have pauses.");
+  DelaySweep sweep(run);
+  if (ending_signal() != 0) return 128 + ending_signal();
+  const int code = count == 0 ? sweep.run_one() : sweep.run_many(count, jobs);
+  sweep.report(jobs);
+  run = sweep.first_failed();
+  return ending_signal() != 0 ? 128 + ending_signal() : code;
+}
+
+}  // namespace wt::harness::launch

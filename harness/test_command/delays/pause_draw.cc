@@ -1,0 +1,83 @@
+#include "harness/test_command/delays/pause_draw.h"
+
+#include <bit>
+
+#include "sim/kernel/hash.h"
+#include "sim/kernel/random.h"
+
+namespace wt::harness::launch {
+namespace {
+
+using faults::Fault;
+
+// These are by PauseSite. A client speaks Kafka or Pulsar, so it has responses or messages.
+constexpr std::array<std::uint64_t, kPauseSites> kSiteWeights = {6, 6, 6, 3, 4, 4, 2, 2};
+
+template <class Range, class Weight>
+auto draw_weighted(RandomStream& random, const Range& range, Weight weight_of) {
+  std::uint64_t sum = 0;
+  for (const auto& one : range) sum += weight_of(one);
+  std::uint64_t left = random.below(sum);
+  auto chosen = range.begin();
+  for (; left >= weight_of(*chosen); ++chosen) left -= weight_of(*chosen);
+  return chosen;
+}
+
+// Each order of magnitude up to `most` is equally likely.
+std::uint64_t draw_magnitude(RandomStream& random, std::uint64_t most) {
+  const std::uint64_t least = std::uint64_t{1} << random.below(std::bit_width(most));
+  return least + random.below(std::min(least, most - least + 1));
+}
+
+// The first passes mostly set something up, and polls make up the many later ones.
+std::uint64_t draw_pass(RandomStream& random, std::uint64_t passes) {
+  return random.below(2) == 0 ? 1 + random.below(passes) : draw_magnitude(random, passes);
+}
+
+// The longest pause breaks the most, but some races need an event to fall between two others.
+std::int64_t draw_delay_ms(RandomStream& random, std::int64_t max_delay_ms) {
+  return random.below(2) == 0
+             ? max_delay_ms
+             : static_cast<std::int64_t>(draw_pass(random, static_cast<std::uint64_t>(max_delay_ms)));
+}
+
+}  // namespace
+
+void PauseDraw::add(const process::PauseLog& log) {
+  for (const process::PauseLog::Site& site : log.sites) {
+    const Fault& pause = site.last_pass;
+    Fault& known = sections_[pause.site.group]
+                       .at(faults::site_of(pause))
+                       .try_emplace(pause.stem, site)
+                       .first->second.last_pass;
+    known.nth = std::max(known.nth, pause.nth);
+    has_requests_ = has_requests_ || faults::site_of(pause) == site_request;
+  }
+}
+
+std::vector<Fault> PauseDraw::pauses(std::uint64_t seed, std::int64_t max_delay_ms) const {
+  constexpr std::uint64_t kMaxPauses = 3;
+  static_assert(kMaxPauses <= kShimPausesOfSite);
+  std::vector<Fault> all;
+  for (const auto& section : sections_) {
+    const std::array<Sites, kPauseSites>& kinds = section.second;
+    RandomStream random(fold64(hash_text(section.first), seed));
+    std::set<std::string> drawn;
+    for (std::uint64_t left = std::min(1 + random.below(kMaxPauses + 1), kMaxPauses); left > 0; --left) {
+      const Sites& sites = *draw_weighted(random, kinds, [&kinds](const Sites& one) {
+        return one.empty() ? 0 : kSiteWeights.at(static_cast<std::size_t>(&one - kinds.data()));
+      });
+      // A client has many threads of its own, which mostly pass on what a late request would delay too.
+      const auto weight_of = [](const auto& one) -> std::uint64_t {
+        return one.second.is_background ? 1 : 4;
+      };
+      const Fault& last_pass = draw_weighted(random, sites, weight_of)->second.last_pass;
+      Fault pause = last_pass.at(draw_pass(random, last_pass.nth));
+      pause.delay_ms = draw_delay_ms(random, max_delay_ms);
+      if (drawn.insert(pause.name()).second) all.push_back(std::move(pause));
+    }
+  }
+  return all;
+}
+
+}  // namespace wt::harness::launch

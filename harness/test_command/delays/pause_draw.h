@@ -1,0 +1,22 @@
+// Draws the pauses of a seed from the sites that a run without pauses has passed.
+#pragma once
+
+#include "harness/process/supervisor/pause_ledger.h"
+
+namespace wt::harness::launch {
+
+class PauseDraw {
+ public:
+  void add(const process::PauseLog& log);
+  // Returns one to three pauses for each section. They depend on no other section, so a test keeps its pauses
+  // when a filter leaves out the others.
+  std::vector<faults::Fault> pauses(std::uint64_t seed, std::int64_t max_delay_ms) const;
+  bool has_requests() const { return has_requests_; }
+
+ private:
+  using Sites = std::map<std::string, process::PauseLog::Site>;  // by their stems
+  std::map<std::string, std::array<Sites, kPauseSites>> sections_;
+  bool has_requests_ = false;
+};
+
+}  // namespace wt::harness::launch

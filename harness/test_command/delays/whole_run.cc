@@ -1,0 +1,114 @@
+#include "harness/test_command/delays/whole_run.h"
+
+#include <absl/strings/str_cat.h>
+
+namespace wt::harness::launch {
+namespace {
+
+bool has_failed(const Simulation& simulation) {
+  return simulation.end.exit_code != 0 || !simulation.end.problem.empty();
+}
+
+}  // namespace
+
+RunPlan plan_with_pauses(std::vector<faults::Fault> pauses, DurationNs limit_ns) {
+  for (const faults::Fault& pause : pauses) limit_ns = saturating_add(limit_ns, from_ms(pause.delay_ms));
+  return {.choice = {.is_survey = true, .has_delays = true},
+          .clusters = "{}",
+          .limit_ns = limit_ns,
+          .pauses = std::move(pauses)};
+}
+
+// Node's tests have the name of their file before their own.
+bool is_own_section(const std::string& section, const SuiteTest& test) {
+  if (test.reported == nullptr) return false;
+  const std::string& name = test.reported->name;
+  return name == section || name == without_entities(section) ||
+         (test.program->framework == Framework::node && name.ends_with(" " + section));
+}
+
+bool is_section_of(const std::string& section, const SuiteTest& test) {
+  return test.reported == nullptr || is_own_section(section, test) ||
+         section.starts_with(test.reported->name + "/");
+}
+
+// The command's exit code decides whether a seed has failed. A script may expect a test to fail, or repeat
+// it.
+WholeRun::WholeRun(TestRun run, int exit_code) : run_(std::move(run)), suite_(run_, exit_code) {
+  for (const SuiteTest& test : suite_.tests()) {
+    if (test.reported != nullptr && (exit_code != 0 || !test.reported->ending.has_failed()))
+      endings_[test.name] = test.reported->ending;
+  }
+  const Simulation* failed = nullptr;
+  for (const Simulation& simulation : suite_.simulations()) {
+    if (exit_code == 0 || !has_failed(simulation)) continue;
+    blame_last_tests(simulation);
+    failed = &simulation;
+  }
+  const bool is_explained =
+      std::ranges::any_of(endings_, [](const auto& one) { return one.second.has_failed(); });
+  TestEnding& command = endings_[""] = {.how = exit_code == 0 ? How::passed : How::unfinished};
+  if (exit_code == 0 || is_explained) return;
+  command = {.how = exit_code > 128 ? How::crash : How::assertion,
+             .text = absl::StrCat("Its exit code is ", exit_code, ".")};
+  if (failed != nullptr && failed->end.hangs) command = {.how = How::hang, .text = failed->end.problem};
+}
+
+// A framework cannot report the test in which its process has hung or died.
+void WholeRun::blame_last_tests(const Simulation& simulation) {
+  const TestEnding ending = simulation.end.hangs
+                                ? TestEnding{.how = How::hang, .text = simulation.end.problem}
+                                : TestEnding{.how = How::crash};
+  const auto has_crashed = [&simulation](const SuiteTest& test) {
+    return test.simulation == &simulation && test.reported != nullptr &&
+           test.reported->ending.how == How::crash;
+  };
+  if ((!simulation.end.hangs && !simulation.end.problem.empty()) ||
+      std::ranges::any_of(suite_.tests(), has_crashed))
+    return;
+  for (const SuiteTest& test : suite_.tests()) {
+    if (test.simulation == &simulation && test.reported != nullptr &&
+        test.reported->ending.how == How::unfinished)
+      endings_[test.name] = ending;
+  }
+  // GoogleTest writes its report only at its end.
+  const auto has_no_report = [](const TestProgram& program) {
+    return program.framework == Framework::google_test && program.tests.empty();
+  };
+  if (std::ranges::any_of(simulation.programs, has_no_report) && !simulation.pauses.sections.empty() &&
+      simulation.pauses.sections.back().is_named)
+    endings_[simulation.pauses.sections.back().name] = ending;
+}
+
+TestEnding WholeRun::ending_of(const std::string& name) const {
+  const auto found = endings_.find(name);
+  return found == endings_.end() ? TestEnding() : found->second;
+}
+
+SuiteTest WholeRun::test(const std::string& name) const {
+  const auto found = std::ranges::find(suite_.tests(), name, &SuiteTest::name);
+  return found == suite_.tests().end() || found->reported == nullptr ? SuiteTest{name} : *found;
+}
+
+AloneRun WholeRun::leftovers(const std::string& name) const {
+  const std::vector<Simulation>& all = suite_.simulations();
+  const auto failed = std::ranges::find_if(all, has_failed);
+  const Simulation* simulation = test(name).simulation;
+  if (simulation == nullptr) simulation = failed == all.end() ? busiest_of(all) : &*failed;
+  AloneRun out = leftovers_of(run_, simulation);
+  out.ending = ending_of(name);
+  return out;
+}
+
+std::vector<faults::Fault> WholeRun::fired() const {
+  std::vector<faults::Fault> all;
+  std::set<std::string> names;
+  for (const Simulation& simulation : suite_.simulations()) {
+    for (const faults::Fault& pause : simulation.pauses.fired) {
+      if (names.insert(pause.name()).second) all.push_back(pause);
+    }
+  }
+  return all;
+}
+
+}  // namespace wt::harness::launch

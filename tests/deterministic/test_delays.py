@@ -1,0 +1,256 @@
+"""`wavetank test --max-delay`, and what a seed says with or without it."""
+import re
+import resource
+import signal
+import subprocess
+import sys
+import textwrap
+import unittest
+
+import impatient
+from inside import DATE, HERE, PROGRAM, Inside, python, python_with_pytest
+
+SERVE = [PROGRAM, "serve", "--port=9092", "--brokers=1"]
+# A group of the classic protocol gets a member whenever this joins it.
+JOIN = """
+    import struct
+    def text(word): return struct.pack(">h", len(word)) + word
+    def send(link, key, body):
+        link.send(struct.pack(">ihhih", 10 + len(body), key, 0, 1, 0) + body)
+    def join():
+        link = socket.create_connection(("127.0.0.1", 9092))
+        send(link, 10, text(b"billing")); link.recv(999)
+        send(link, 11, text(b"billing") + struct.pack(">i", 9000) + text(b"") + text(b"any") + struct.pack(">i", 1)
+             + text(b"one") + struct.pack(">i", 0))
+        return link
+"""
+
+
+class Delays(Inside):
+    def sweep(self, command, *options, code, seeds=60, delay="1s"):
+        done = self.inside(command, f"--max-delay={delay}", f"--seeds={seeds}", *options, code=code)
+        self.said = done.stderr
+        self.report = done.stdout
+        return " ".join(done.stdout.split())
+
+    def script(self, code, *options):
+        self.write({"shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent(code)})
+        return [*SERVE, *options, "--", sys.executable, "-BS", "shop.py"]
+
+
+class Pauses(Delays):
+    def test_late_request_is_named_with_its_bisected_delay(self):
+        command = self.script("ask(); ask(); ask(); ask(); assert took_ms() < 400, 'too' + ' late'")
+        words = self.sweep(command, code=1, seeds=200)
+        failing, passing = map(int, re.search(r"fails if .*? (\d+) ms.*?, and passes at (\d+) ms", words).groups())
+        self.assertTrue(360 < passing < failing < 440, words)
+        self.assertRegex(words, "too late.*what happened, in seconds.*Metadata.* Smallest delay .* The command")
+        again = [self.repeat(self.said, 1) for _ in range(2)]
+        self.assertEqual(again[0].stdout + again[0].stderr, again[1].stdout + again[1].stderr)
+        self.assertIn("fails if", again[0].stdout)
+        self.outside(PROGRAM, "replay", re.search(r"wavetank report (\S+)", words)[1])
+
+    def test_no_pause_exceeds_the_bound_and_a_pass_counts_them(self):
+        command = self.script("assert sum(took_ms() for _ in range(5)) < 3 * 200 + 150; open('state', 'x')")
+        self.sweep(command, code=0, delay="200ms", seeds=30)
+        self.assertRegex(self.said, r"All 30 seeds have passed.*150 requests.*They had \d\d+ pauses of up to 200 ms")
+        self.assertEqual([*self.folder.glob("state"), *self.folder.glob("tmp/*")], [])
+        self.assertIn("at most 20 ms, and --max-delay 1s", self.inside(["true"], "--seeds=2").stderr)
+
+    def test_thread_loses_time_while_it_computes(self):
+        # Only the second thread can hold the interpreter lock while the reply is due.
+        words = self.sweep(python("""
+            import threading, time
+            events, sent = [], threading.Event()
+            def send():
+                time.sleep(0.5); sent.set(); [time.monotonic() for _ in range(30)]; events.append("sent")
+            threading.Thread(target=send).start()
+            sent.wait(); time.sleep(0.1)
+            assert events
+        """), code=1, seeds=200)
+        self.assertRegex(words, r"fails if thread 1 of python\S* loses \d+ ms (amid its work|after its handover)")
+
+    def test_process_stands_still(self):
+        words = self.sweep(python("""
+            import threading, time
+            ticks = []
+            def tick():
+                for _ in range(60): time.sleep(0.1); ticks.append(time.monotonic())
+            threads = [threading.Thread(target=tick) for _ in range(5)]
+            for thread in threads: thread.start()
+            for thread in threads: thread.join()
+            ticks.sort()
+            assert max(b - a for a, b in zip(ticks[:100], ticks[1:])) < 0.6
+        """), code=1)
+        self.assertRegex(words, r"fails if the process python\S* stands still for [56]\d\d ms")
+
+    def test_brokers_learn_of_a_topic_after_its_response(self):
+        code = JOIN + """
+    link = socket.create_connection(("127.0.0.1", 9092))
+    send(link, 18, b""); link.recv(9999)
+    body = struct.pack(">i", 1) + text(b"orders") + struct.pack(">ihiii?", 1, 1, 0, 0, 9000, False)
+    link.send(struct.pack(">ihhih", 10 + len(body), 19, 2, 1, 0) + body); link.recv(999)
+    link.send(bytes([0,0,0,14, 0,3, 0,0, 0,0,0,1, 0,0, 0,0,0,0]))
+    assert b"orders" in link.recv(9999)
+"""
+        self.inside(self.script(code), "--seeds=8")
+        for options in ([], ["--log-kind=replicated"]):
+            words = self.sweep(self.script(code, *options), code=1)
+            self.assertRegex(words, r"learn of CreateTopics #1 \d+ ms after its response.*Failing: .*Passing: ")
+        recording = re.search(r"wavetank report (\S+)", words)[1]
+        self.outside(PROGRAM, "replay", recording)
+        converted = self.outside(PROGRAM, "convert", recording, code=None)
+        self.assertIn("lag of the brokers' metadata is left out", converted.stdout + converted.stderr)
+
+    def test_frozen_clock_has_late_requests_too(self):
+        self.assertIn("fails if", self.sweep(self.script("assert took_ms() < 300", "--clock=frozen"), code=1))
+
+    def test_failure_without_a_pause_says_so(self):
+        self.assertIn("fails without any pause, on an idle machine", self.sweep(self.script("ask(); assert 0"), code=1))
+        self.assertRegex(self.sweep(self.script("assert min(took_ms() for _ in range(4)) < 1 and took_ms() < 2"),
+                                    "--seed=3", code=1, delay="1ms"), r"without any pause. The order .* of seed \d+")
+
+    def test_cluster_without_a_seed_takes_that_of_the_run(self):
+        def seeds(*options):
+            command = [*SERVE, *options, "--ready-file=ready", "--", "grep", "-o", '"seed":[^,]*', "ready"]
+            return {self.inside(command, "--max-delay=1s", f"--seed={seed}").stdout for seed in (1, 2, 2, 3)}
+        self.assertEqual(len(seeds()), 3)
+        self.assertEqual(len(seeds("--seed=7")), 1)
+
+    def test_mistakes_are_named(self):
+        for option in ("500", "0s", "2h", "fast", "-1s", ""):
+            self.assertIn("from 1ms to 1h", self.inside(["true"], "--max-delay", option, code=2).stderr)
+        self.assertIn("excludes", self.inside(["true"], "--max-delay=1s", "--faults", code=2).stderr)
+        self.sweep(["sh", "-c", ":"], code=0, seeds=2)
+        self.assertIn("No pause has happened", self.said)
+
+    def test_interrupt_ends_the_sweep(self):
+        with subprocess.Popen([PROGRAM, "test", DATE, "--max-delay=1s", "--seeds=99999", "--", *self.script("ask()")],
+                              cwd=self.folder, text=True, env=self.environment, stderr=subprocess.PIPE,
+                              stdout=subprocess.DEVNULL) as sweep:
+            next(line for line in sweep.stderr if "seeds have run" in line)
+            sweep.send_signal(signal.SIGINT)
+            self.assertIn("was interrupted", sweep.stderr.read())
+        self.assertEqual(sweep.returncode, 130)
+
+
+class EverySeed(Delays):
+    def test_failure_names_the_wait_that_kafka_would_have_had(self):
+        note = "'billing' has assigned.*group.initial.rebalance.delay.ms is 0 here, and 3000 in Kafka"
+        def said(pause_s, code, *options):
+            joins = f"    links = [join()]; time.sleep({pause_s}); links.append(join()); time.sleep(1); exit({code})"
+            self.write({"shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent(JOIN + joins)})
+            return self.inside([*SERVE, *options, "--", sys.executable, "-B", "shop.py"], code=code).stderr
+        self.assertRegex(said(1, 1), note)
+        for text in (said(1, 0), said(4, 1), said(1, 1, "--set=group.initial.rebalance.delay.ms=0")):
+            self.assertNotRegex(text, note)
+
+    def test_loop_with_a_deadline_costs_about_its_time_and_a_cheap_one_stays_cheap(self):
+        def iterations(body):
+            return int(self.inside(python(f"""
+                import json, time
+                end, count = time.time() + 1, 0
+                while time.time() < end: {body}; count += 1
+                print(count)
+            """)).stdout)
+        self.assertLess(iterations("json.dumps(list(range(5000)))"), 10_000)
+        self.assertGreater(iterations("pass"), 500_000)
+        loop = "let count = 0; for (const end = Date.now() + 2000; Date.now() < end;) ++count; console.log(count)"
+        self.assertTrue(100_000 < int(self.inside(["node", "-e", loop]).stdout) < 400_000)
+
+    def test_clock_that_falls_behind_is_named(self):
+        with subprocess.Popen([PROGRAM, "test", "--", *python("""
+            import hashlib, time
+            block = bytes(1 << 20)
+            while time.time(): hashlib.sha256(block)
+        """)], stderr=subprocess.PIPE, text=True,
+                preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (30, 30))) as run:  # noqa: PLW1509
+            line = run.stderr.readline()
+            run.terminate()
+        self.assertIn("has fallen far behind the real time", line)
+
+    def test_seed_takes_the_same_course_in_a_container(self):
+        container = [sys.executable, "-BS", HERE.parent / "search/machine/restrict.py", "docker"]
+        command = [PROGRAM, "test", DATE, "--", *python("print(id(None), id(object()), id(print))")]
+        self.assertEqual(self.outside(*command).stdout, self.outside(*container, *command).stdout)
+
+
+class Frameworks(Delays):
+    def check_flaky_tests(self, *command, seeds=24):
+        words = self.sweep([*SERVE, "--", *command], code=1, seeds=seeds)
+        rows = re.findall(rf"^ +(\d+) ms +(\d+) of {seeds} .*?([a-z]+)$", self.report, re.MULTILINE)
+        self.assertEqual([name for _, _, name in rows], ["hasty", "patient"], self.report)
+        for (delay_ms, _, _), limit_ms in zip(rows, (300, 700), strict=True):
+            self.assertAlmostEqual(int(delay_ms), limit_ms, delta=limit_ms / 8)
+        self.assertRegex(words, r"hasty fails if .* ms.*, and passes at \d+ ms\. \S.*?hasty fails at \S+:\d+: .*too late")
+        self.assertTrue(" (in " not in words or command[0] == "node", words)
+        line = re.search("Repeat: +(.*)", self.report)[1]
+        self.assertIn("hasty fails if", " ".join(self.outside("bash", "-c", line, code=1).stdout.split()))
+
+    def test_pytest(self):
+        self.write(impatient.PYTHON)
+        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        self.check_flaky_tests(python_with_pytest(), "-m", "pytest", "-x")
+
+    def test_google_test(self):
+        self.write(impatient.GOOGLE_TEST)
+        self.outside("c++", "shop.cc", "-o", "shop", "-lgtest_main", "-lgtest")
+        self.check_flaky_tests("./shop")
+        self.sweep([*SERVE, "--", "./shop", "--gtest_filter=*calm"], code=0, seeds=3)
+        self.assertIn("3 tests passed", self.said)
+
+    def test_catch2(self):
+        self.write(impatient.CATCH2)
+        self.outside("sh", "-c",
+                     "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
+        self.check_flaky_tests("./shop")
+
+    def test_go(self):
+        self.write(impatient.GO)
+        self.outside("go", "test", "-vet=off", "-c")
+        self.check_flaky_tests("./shop.test")
+
+    def test_parallel_tests_of_go_overlap(self):
+        self.write({"go.mod": "module shop\n", "shop_test.go": """package shop
+            import ("testing"; "time")
+            var users int
+            func use(t *testing.T) {
+              t.Parallel()
+              if users++; users > 1 { t.Error("taken") }
+              time.Sleep(9 * time.Second)
+              users--
+            }
+            func TestOrders(t *testing.T) { use(t) }
+            func TestRefunds(t *testing.T) { use(t) }"""})
+        self.assertIn("taken", self.sweep(["go", "test", "-vet=off"], code=1, seeds=1))
+        self.sweep(["go", "test", "-vet=off", "-parallel=1"], code=0, seeds=1)
+        self.inside(["go", "test", "-vet=off"])
+
+    def test_node(self):
+        self.write(impatient.NODE)
+        self.check_flaky_tests("node", "--test")
+
+    def test_maven(self):
+        self.write(impatient.JAVA)
+        self.check_flaky_tests("mvn", "-B", "test", seeds=12)
+
+    def test_hang_and_crash_name_their_test(self):
+        self.write({"shop.cc": impatient.GOOGLE_TEST["shop.cc"].replace('FAILS("too late")', "abort()", 1)
+                    .replace('FAILS("too late")', "for (;;) sleep(60)")})
+        self.outside("c++", "shop.cc", "-o", "shop", "-lgtest_main", "-lgtest")
+        self.assertRegex(self.sweep([*SERVE, "--", "./shop"], code=None, seeds=40),
+                         "Shop.hasty fails if .*Shop.hasty hangs.*Shop.patient fails if .*Shop.patient crashes")
+
+    def test_pause_in_one_test_that_fails_another_is_named(self):
+        self.write({"test_shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent("""
+            times = []
+            def test_writes(): times.append(took_ms())
+            def test_reads(): assert times[0] < 300
+        """)})
+        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        self.assertRegex(self.sweep([*SERVE, "--", python_with_pytest(), "-m", "pytest"], code=1, seeds=12),
+                         r"test_reads fails if [^.]*(\.\d+)?[^.]* \(in test_shop.py::test_writes\)")
+
+
+if __name__ == "__main__":
+    unittest.main()
