@@ -7,8 +7,11 @@
 
 namespace wt::harness::fuzzer {
 
+using json_access::items;
+using json_access::member;
 using json_access::number_at;
 using json_access::text_at;
+using json_access::texts_at;
 
 using Candidates = std::vector<scenario::Scenario>;
 using Reduction = Candidates (*)(const scenario::Scenario& story);

@@ -16,9 +16,6 @@ namespace {
 
 using cluster::json::object;
 using cluster::json::value;
-using json_access::items;
-using json_access::member;
-using json_access::texts_at;
 using scenario::Scenario;
 using scenario::Step;
 using Flaws = std::set<std::string>;
