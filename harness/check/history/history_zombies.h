@@ -22,7 +22,9 @@ std::vector<ReturnedZombie> find_returned_zombies(const History& history);
 
 // Gives one of the history's writes a transaction of its own, which may or may not have been committed.
 void forget_outcome(History::Write& write, History& history);
-// Makes the outcome of each write of those transactions unknown. All others keep their guarantees.
+// A write of those transactions may be missing if the other producer has written at its offset. Its outcome
+// is unknown if the other producer has asked to end a transaction while it was undecided. All else still
+// holds.
 void excuse_zombie(const ReturnedZombie& zombie, History& history);
 
 }  // namespace wt::clients

@@ -77,8 +77,11 @@ TEST_CASE("a zombie's record may be missing only where the other producer may ha
   const std::int64_t offset = GENERATE(-1, 4, 5);
   const std::uint32_t other = run.begin_transaction();
   run.write("k", "aborted", offset, Committed::kPlain).transaction = other;
+  const std::int64_t other_id = GENERATE(7, 8);
+  run.history.epochs[1] = {Committed::kIdempotent, 7, 1, true};
+  run.history.epochs[other] = {Committed::kPlain, other_id, 1, false};
   excuse_zombie({"", {1}}, run.history);
-  CHECK((run.kinds_if(false, false).find("lost") != std::string::npos) == (offset == 4));
+  CHECK((run.kinds_if(false, false).find("lost") != std::string::npos) == (offset == 4 || other_id == 8));
 }
 
 }  // namespace
