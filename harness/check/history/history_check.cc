@@ -512,9 +512,10 @@ void check_without_the_excused(const History& history, const Audit& audit, Findi
   settle_by_reads(part.history, part.audit);
   settle_by_absence(part.history, part.audit);
   HistoryCheck(part.history, part.audit, findings).run();
-  if (audit.first_deletions.empty()) return;
-  part = part_before_deletions(history, audit);
-  HistoryCheck(part.history, part.audit, findings).run();
+  for (std::size_t number = 0; number < most_deletions(audit); ++number) {
+    part = part_before_deletion(history, audit, number);
+    HistoryCheck(part.history, part.audit, findings).run();
+  }
 }
 
 }  // namespace
@@ -532,12 +533,20 @@ void Audit::forget_final_logs() {
   drained.clear();
   acknowledged.clear();
   log_kind = LogKind::unknown;
-  for (const auto& [place, starts] : trims) log_starts[place] = starts.rbegin()->second;
+  for (const auto& [place, starts] : trims) {
+    log_starts[place] =
+        std::ranges::max_element(starts, {}, [](const auto& one) { return one.second; })->second;
+  }
 }
 
 bool Audit::is_deleted_at(const std::string& topic, Moment at) const {
-  const auto first = first_deletions.find(topic);
-  return first == first_deletions.end() ? deleted.contains(topic) : first->second < at;
+  const auto moments = deletions.find(topic);
+  return moments == deletions.end() ? deleted.contains(topic) : moments->second.front() < at;
+}
+
+bool Audit::knows_only_successor(std::uint32_t client, const std::string& topic) const {
+  const auto successor = successors.find(topic);
+  return successor != successors.end() && client >= successor->second.first_client;
 }
 
 void check_history(const History& history, const Audit& audit, Findings& findings) {

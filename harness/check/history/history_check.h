@@ -33,7 +33,16 @@ struct Audit {
   std::string committed;
   std::set<std::string> compacted;  // topics that keep the last record of a key only, or did for a while
   std::set<std::string> deleted;    // topics that were: their final logs say little
-  std::map<std::string, History::Moment> first_deletions;  // It has those whose deletion was observed.
+  // The deletions that were observed, in their order.
+  std::map<std::string, std::vector<History::Moment>> deletions;
+  // By `Write::send`: the first deletion of a topic to which the record was appended.
+  std::map<std::uint32_t, History::Moment> deleted_sends;
+  // No broker has served a deleted topic of this name since then, so later clients know only its successor.
+  struct Successor {
+    History::Moment since = 0;
+    std::uint32_t first_client = 0;
+  };
+  std::map<std::string, Successor> successors;
   // The log start that a leader had from each of these moments on. A history file has none.
   std::map<History::Place, std::map<History::Moment, std::int64_t>> trims;
   std::map<History::Place, std::int64_t> log_starts;  // what lies before is let go; without: 0
@@ -132,6 +141,7 @@ struct Audit {
   // Leaves what is known without the readers and the drained clients of the end.
   void forget_final_logs();
   bool is_deleted_at(const std::string& topic, History::Moment at) const;
+  bool knows_only_successor(std::uint32_t client, const std::string& topic) const;
 };
 
 void check_history(const History& history, const Audit& audit, Findings& findings);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/check/history/history_losses.h"
+#include "harness/check/history/history_parts.h"
 #include "harness/check/history/history_removals.h"
 
 namespace wt::clients {
@@ -62,7 +63,9 @@ std::int64_t unseen_deliveries(const History& history, const Audit& audit, const
 void check_group(const History& history, const Audit& audit, const LossEffects& effects,
                  const std::string& id, const Audit::ShareGroup& group, Findings& findings) {
   const auto is_judged = [&](const History::Place& place, History::Moment at) {
-    return !audit.is_deleted_at(place.first, at) && !effects.truncated.contains(place);
+    return !effects.truncated.contains(place) &&
+           (!audit.is_deleted_at(place.first, at) ||
+            share_group_knows_one_topic(history, audit, id, place.first));
   };
   const auto is_member = [&id](const History::Client& client) {
     return client.share && client.share->group == id;
@@ -84,6 +87,10 @@ void check_group(const History& history, const Audit& audit, const LossEffects& 
     const auto start = group.start_offsets.find(read.place);
     if (history.clients[read.client].name != audit.committed || start == group.start_offsets.end() ||
         read.offset >= start->second || !is_judged(read.place, kEndOfRun))
+      continue;
+    // An earlier judge has read the former topic under the same name.
+    if (audit.deleted.contains(read.place.first) &&
+        !audit.knows_only_successor(read.client, read.place.first))
       continue;
     const std::map<std::int64_t, Acquisitions>& by_offset = records[read.place];
     const bool precedes_all = by_offset.empty() || read.offset < by_offset.begin()->first;

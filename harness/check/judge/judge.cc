@@ -102,17 +102,35 @@ class Judge {
                                        ", which a loss had kept busy for more than a minute.");
     for (const auto& [gap, sentence] : ending_.excused()) excuse(gap, sentence);
     std::ranges::copy(findings_.omissions(), std::back_inserter(judgement_.left_out));
-    std::set<std::string> deleted;
-    for (const clients::History::Write& write : history_.writes) {
-      if (witness_.known().deleted.contains(write.place.first)) deleted.insert(write.place.first);
-    }
-    if (!deleted.empty())
-      leave_out(Gap::changed_topic, "What clients read of " + clients::name_list(deleted) +
-                                        " is not compared with a final log, because of a deletion.");
+    note_deletions();
     if (has_only_failed_sends(history_))
       leave_out(Gap::no_send, "Every send has failed, so nothing was shown about writes.");
     judgement_.has_excused =
         judgement_.has_excused || findings_.has_excused() || has_loss_hidden_an_anomaly();
+  }
+
+  void note_deletions() {
+    std::set<std::string> deleted;
+    for (const clients::History::Write& write : history_.writes) {
+      if (witness_.known().deleted.contains(write.place.first)) deleted.insert(write.place.first);
+    }
+    if (deleted.empty()) return;
+    leave_out(Gap::changed_topic, "What clients read of " + clients::name_list(deleted) +
+                                      " is not compared with a final log, because of a deletion.");
+    std::set<std::string> recreated;
+    for (const auto& [topic, moments] : audit_.deletions) {
+      if (deleted.contains(topic) && (moments.size() > 1 || cluster_.image()->topic(topic) != nullptr))
+        recreated.insert(topic);
+    }
+    if (recreated.empty()) return;
+    leave_out(Gap::changed_topic,
+              "Fetched offsets, seeks, look-ups and exclusive producers are not judged in " +
+                  clients::name_list(recreated) + " after the first deletion.");
+    const std::set<std::string> readers = clients::readers_across_deletions(history_, audit_, recreated);
+    if (!readers.empty())
+      leave_out(Gap::changed_topic,
+                "The progress of " + clients::name_list(readers) +
+                    " is not judged there, because a member may have known a deleted topic.");
   }
 
   bool has_loss_hidden_an_anomaly() {
@@ -166,6 +184,7 @@ class Judge {
     if (!ending_.wait(is_stable)) return stuck("partition", "not every partition is well again");
     ending_.note_ends();
     audit_.deleted.insert(witness_.known().deleted.begin(), witness_.known().deleted.end());
+    audit_.successors = witness_.known().successors;
     audit_.metadata = witness_.known().metadata;
     audit_.moved_share_groups = witness_.known().moved_share_groups;
     // The commits with which the groups are drained would hide what they had.

@@ -68,7 +68,8 @@ class RecordModel {
   void check(const std::vector<Seen>& all, clients::Findings& findings) const {
     for (const Seen& seen : all) {
       // Another reader may have got an equal record of the former topic.
-      const bool is_final = history_.clients[seen.client].name == audit_.all;
+      const bool is_final = history_.clients[seen.client].name == audit_.all ||
+                            audit_.knows_only_successor(seen.client, seen.place.first);
       if (!seen.contents || seen.send == 0 ||
           (!is_final && audit_.is_deleted_at(seen.place.first, seen.seen)))
         continue;

@@ -1,6 +1,7 @@
 // Pulsar's subscriptions must lose their backlog.
 #include <algorithm>
 
+#include "harness/check/history/history_parts.h"
 #include "harness/check/judge/workload_checks.h"
 #include "sim/cluster/subscriptions.h"
 
@@ -47,12 +48,19 @@ bool drain_subscription(Ending& ending, const std::string& topic, const std::str
   return true;
 }
 
+bool can_be_drained(Ending& ending, const clients::History::Subscription& subscription) {
+  const std::string& topic = subscription.topic;
+  if (!ending.audit().deleted.contains(topic)) return true;
+  return ending.ends().contains({topic, 0}) &&
+         clients::subscription_knows_one_topic(ending.history(), ending.audit(), subscription.name, topic);
+}
+
 bool drain_subscriptions(Ending& ending) {
   std::map<std::pair<std::string, std::string>, Ending::Group> all;
   Ending::Group transactional;
   for (const clients::History::Client& known : ending.living()) {
     if (known.subscription && known.subscription->transactional) transactional.members.insert(known.name);
-    if (known.subscription && ending.audit().deleted.count(known.subscription->topic) == 0)
+    if (known.subscription && can_be_drained(ending, *known.subscription))
       all[{known.subscription->topic, known.subscription->name}].members.insert(known.name);
   }
   // What a consumer acknowledged in a transaction that it has left open would never count.

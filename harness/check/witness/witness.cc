@@ -54,6 +54,7 @@ Witness::~Witness() {
 
 void Witness::look() {
   see_losses();
+  see_successors();
   std::set<std::string> groups;
   for (const History::Client& client : history_.clients) {
     if (client.share) groups.insert(client.share->group);
@@ -80,8 +81,13 @@ clients::Audit Witness::audit() {
       if (!history_.exchanges.empty())
         audit.appended_ends[place].emplace_back(append.at, append.header.next_offset());
       // A broker that has not heard of a deletion acknowledges records for the former topic, as in Kafka.
-      for (std::uint32_t i = 0; i < append.sends && deleted_ids_.contains(append.topic_id); ++i)
-        history_.writes[append.first_send - 1 + i].is_in_deleted_topic = true;
+      const auto deletion = deleted_ids_.find(append.topic_id);
+      if (deletion == deleted_ids_.end()) continue;
+      for (std::uint32_t send = append.first_send; send < append.first_send + append.sends; ++send) {
+        history_.writes[send - 1].is_in_deleted_topic = true;
+        History::Moment& first = audit.deleted_sends.try_emplace(send, deletion->second).first->second;
+        first = std::min(first, deletion->second);
+      }
     }
   }
   return audit;
@@ -176,7 +182,7 @@ void Witness::on_append(const broker::Partition& leader, const formats::Entry& e
   // A non-persistent topic has no id and keeps nothing.
   if (leader.identity().topic_id == Uuid()) {
     known_.deleted.insert(place.first);
-    deleted_ids_.emplace();
+    deleted_ids_.try_emplace(Uuid());
   }
   const broker::Broker* const broker =
       entry.header.transactional ? cluster_.broker(leader.identity().broker) : nullptr;
@@ -211,20 +217,26 @@ void Witness::on_topic_deletion(const controller::DeleteTopics& request) {
 
 void Witness::on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) {
   see_losses();
-  controller::MetadataImage::for_each_changed_topic(before, now, [this](const auto* old, const auto* topic) {
-    if (topic == nullptr) see_deleted(*old);
+  controller::MetadataImage::for_each_changed_topic(before, now, [&](const auto* old, const auto* topic) {
+    if (topic == nullptr) see_deleted(*old, now.end_offset());
   });
   settings_.see(before, now, ++history_.last);
 }
 
-void Witness::see_deleted(const controller::TopicState& topic) {
+void Witness::see_deleted(const controller::TopicState& topic, controller::MetadataOffset metadata_end) {
   if (on_deletion_) on_deletion_(topic);
   known_.deleted.insert(topic.name);
   ++history_.last;
-  if (!controller::is_internal_topic(topic.name))
-    known_.first_deletions.try_emplace(topic.name, history_.last);
+  if (!controller::is_internal_topic(topic.name)) {
+    known_.deletions[topic.name].push_back(history_.last);
+    known_.successors.erase(topic.name);
+    lingering_[topic.name] = metadata_end;
+  }
+  for (auto& [place, starts] : known_.trims) {
+    if (place.first == topic.name) starts[history_.last] = 0;
+  }
   known_.schemas_replaced_from.try_emplace(topic.name, history_.last);
-  deleted_ids_.insert(topic.topic_id);
+  deleted_ids_.try_emplace(topic.topic_id, history_.last);
   retention_.forget(topic.name);
   if (!doomed_names_.contains(topic.name) && !doomed_ids_.contains(topic.topic_id))
     unexplained_losses_.emplace_back(
@@ -232,6 +244,18 @@ void Witness::see_deleted(const controller::TopicState& topic) {
         "The topic " + topic.name + " was deleted, although no request and no policy asked for that.");
   if (controller::is_internal_topic(topic.name))
     excuses_.see_damage(Gap::waived, topic.name + " was deleted", {});
+}
+
+// A broker that is behind may not even have heard of the creation yet, so it must have reached the deletion.
+void Witness::see_successors() {
+  std::erase_if(lingering_, [this](const auto& deletion) {
+    for (const std::int32_t id : cluster_.broker_ids()) {
+      const broker::Broker* const broker = cluster_.broker(id);
+      if (broker != nullptr && broker->image().end_offset() < deletion.second) return false;
+    }
+    known_.successors[deletion.first] = {history_.last, static_cast<std::uint32_t>(history_.clients.size())};
+    return true;
+  });
 }
 
 // --- requests ---

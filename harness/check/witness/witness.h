@@ -63,7 +63,8 @@ class Witness final : public Observer {
   // Returns `simulated` for a client that writes its own history.
   clients::History::Origin origin_of(std::uint64_t connection, std::string_view client_id) const;
   void see_permissions(const kafka::RequestContext& request);
-  void see_deleted(const controller::TopicState& topic);
+  void see_deleted(const controller::TopicState& topic, controller::MetadataOffset metadata_end);
+  void see_successors();
   void see_losses();
   std::size_t begin_call(std::vector<clients::Audit::RegistryCall>& calls, std::string_view subject);
 
@@ -83,7 +84,9 @@ class Witness final : public Observer {
   std::vector<std::pair<std::vector<clients::Audit::RegistryCall>*, std::size_t>> calls_;
   std::set<std::string> doomed_names_;  // Somebody has asked to delete these topics.
   std::set<Uuid> doomed_ids_;
-  std::set<Uuid> deleted_ids_;
+  std::map<Uuid, clients::History::Moment> deleted_ids_;
+  // A broker may serve these deleted topics until its metadata has reached this offset.
+  std::map<std::string, controller::MetadataOffset> lingering_;
   std::set<std::string> damaged_;
   std::map<std::int16_t, bool> interfering_apis_;
   std::map<std::string, std::int64_t> open_compactions_;

@@ -360,6 +360,103 @@ TEST_CASE("a loss of committed records excuses only what follows it") {
   CHECK(check_after(begin + loss + poll, abort).empty());
 }
 
+TEST_CASE("many earlier losses elsewhere excuse nothing") {
+  std::string steps = R"(
+    cluster { log_kind: "replicated" }
+    step { add_client { name: "k" kafka_consumer {} } })";
+  constexpr int kTopics = 10;
+  for (int i = 1; i <= kTopics; ++i) {
+    const char* const poll = i == kTopics ? R"(step { poll { client: "k" topic: "NAME" count: 2 } })" : "";
+    steps += absl::StrReplaceAll(absl::StrCat(R"(
+      step { create_topic { name: "NAME" partitions: 1 replicas: [1, 2] } }
+      step { write_records { topic: "NAME" record { value: "a" } record { value: "b" } } })",
+                                              poll, R"(
+      step { advance { ms: 100 } }
+      step { stop_broker { broker: 2 } }
+      step { write_records { topic: "NAME" record { value: "c" } } }
+      step { crash_broker { broker: 1 } }
+      step { restart_broker { broker: 2 } }
+      step { elect_leader { topic: "NAME" unclean: true } }
+      step { restart_broker { broker: 1 } })"),
+                                 {{"NAME", absl::StrCat("t", i)}});
+  }
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.reads.at(1) = all.reads.at(0); }) == "history.backwards");
+}
+
+const std::string kRecreation = R"(
+  step { delete_topic { name: "t" } }
+  step { advance { ms: 1000 } }
+  step { create_topic { name: "t" partitions: 1 } })";
+const std::string kFormerTopic = R"(
+  step { create_topic { name: "t" partitions: 1 } }
+  step { write_records { topic: "t" record { value: "a" } record { value: "b" } record { value: "old" } } })";
+const std::string kThreeRecords = R"(
+  step { add_client { name: "p" kafka_producer {} } }
+  step { send { client: "p" topic: "t" value: ["a", "b", "c"] batches: 3 } })";
+
+TEST_CASE("a topic between two deletions is judged") {
+  const std::string steps = kFormerTopic + kRecreation + R"(
+    step { write_records { topic: "t" record { value: "x" } record { value: "y" } record { value: "z" } } }
+    step { add_client { name: "k" kafka_consumer {} } }
+    step { poll { client: "k" topic: "t" count: 3 } })" +
+                            kRecreation + kThreeRecords;
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.reads.at(2).offset = 0; }) == "history.inconsistent");
+  CHECK(check_after(steps, [](History& all) { all.reads.at(2) = all.reads.at(1); }) == "history.backwards");
+}
+
+TEST_CASE("a judge before a deletion does not confuse the one after it") {
+  CHECK(check_after(kFormerTopic + "step { judge {} }" + kRecreation + kThreeRecords).empty());
+}
+
+TEST_CASE("the trim of a deleted topic excuses no skip in its successor") {
+  const std::string steps =
+      kFormerTopic + R"(step { clear_topic { topic: "t" } })" + kRecreation + kThreeRecords + R"(
+    step { add_client { name: "k" kafka_consumer {} } }
+    step { poll { client: "k" topic: "t" count: 3 } }
+    step { clear_topic { topic: "t" } })";
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.reads.erase(all.reads.begin() + 1); }) ==
+        "history.skipped");
+}
+
+TEST_CASE("whoever begins after a deletion must get all records of the successor") {
+  const auto steps_of = [](const char* client, const char* confirmation) {
+    return absl::StrCat(kFormerTopic, kRecreation, kThreeRecords, "step { add_client { name: 'k' ", client,
+                        " } } step { poll { client: 'k' count: 3 } } step { ", confirmation,
+                        " { client: 'k' } }");
+  };
+  const std::string group = steps_of("kafka_consumer { group: 'g' topics: 't' }", "commit");
+  REQUIRE(check_after(group).empty());
+  CHECK(check_after(group, [](History& all) { all.reads.pop_back(); }) == "history.unseen");
+  const std::string subscription =
+      steps_of("pulsar_consumer { topic: 't' subscription: 's' }", "acknowledge");
+  REQUIRE(check_after(subscription).empty());
+  CHECK(check_after(subscription, [](History& all) { all.deliveries.at(1) = all.deliveries.at(0); }) ==
+        "history.undelivered");
+  const std::string share_group = steps_of("kafka_share_consumer { group: 'g' topics: 't' }", "acknowledge");
+  REQUIRE(check_after(share_group).empty());
+  CHECK(check_after(share_group, [](History& all) { all.acquisitions.back().finished = Fate::refused; }) ==
+        "history.abandoned");
+}
+
+TEST_CASE("a scenario names the groups whose progress a deletion keeps from being judged") {
+  const Played played = play(parse_scenario(kFormerTopic + R"(
+    step { add_client { name: "m" kafka_consumer { group: "early" topics: "t" } } }
+    step { poll { client: "m" count: 3 } })" +
+                                            kRecreation + kThreeRecords + R"(
+    step { add_client { name: "n" kafka_consumer { group: "late" topics: "t" } } }
+    step { judge {} })")
+                                 .value());
+  CHECK(played.check.empty());
+  CHECK(
+      std::ranges::count(
+          played.not_judged,
+          "The progress of 'early' is not judged there, because a member may have known a deleted topic.") ==
+      1);
+}
+
 TEST_CASE("the successor of a deleted topic is judged") {
   const std::string steps = R"(
     step { create_topic { name: "t" partitions: 1 } }
