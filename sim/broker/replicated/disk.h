@@ -12,6 +12,7 @@
 #include "sim/broker/epoch_cache.h"
 #include "sim/broker/partition_log.h"
 #include "sim/broker/replicated/shared_entry.h"
+#include "sim/controller/records.h"
 #include "sim/formats/uuid.h"
 #include "sim/kernel/time.h"
 
@@ -36,6 +37,10 @@ struct LogPrefix {
 // One replica's log: a prefix, and then entries without gaps.
 class StoredLog {
  public:
+  explicit StoredLog(controller::MetadataOffset created_at = 0) : created_at_(created_at) {}
+
+  // Its broker's metadata ended here when the log was created.
+  controller::MetadataOffset created_at() const noexcept { return created_at_; }
   const LogPrefix& prefix() const noexcept { return prefix_; }
   std::int64_t start() const noexcept { return prefix_.start; }
   std::int64_t prefix_end() const noexcept { return prefix_.state.end_offset(); }
@@ -83,6 +88,7 @@ class StoredLog {
   std::int64_t flushed_end_ = 0;
   // Flushing needs no timer, so it goes on after a crash, as an operating system's does.
   TimeNs flush_due_ns_ = kNever_ns;
+  controller::MetadataOffset created_at_;
 };
 
 inline constexpr std::int64_t kDefaultDisk_bytes = std::int64_t{1} << 40;

@@ -212,6 +212,8 @@ void Oracle::check_isr(const PartitionKey& key, const Partition& leader,
     const auto log = disk.logs.find(key);
     // The controller may not know yet that a member has died or has been reassigned.
     if (disk.broker_epoch != image.broker(member)->broker_epoch || log == disk.logs.end()) continue;
+    // A leader with old metadata lists a member that has since been removed, and added again without a log.
+    if (log->second->created_at() > image.end_offset()) continue;
     WT_INVARIANT(log->second->end() >= lineage->second.committed_end, "replica.complete",
                  "broker " + std::to_string(member) + " is in the ISR of " + name_of(leader) +
                      " with a log that ends at " + std::to_string(log->second->end()) +

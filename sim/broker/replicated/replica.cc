@@ -111,7 +111,7 @@ std::shared_ptr<Partition> Replica::make_partition(ReplicaManager& manager, cons
                                                    PartitionIdentity identity,
                                                    const PartitionSettings& settings) {
   std::shared_ptr<StoredLog>& stored = manager.disk().logs[key];
-  if (stored == nullptr) stored = std::make_shared<StoredLog>();
+  if (stored == nullptr) stored = std::make_shared<StoredLog>(manager.image().end_offset());
   auto owned_log = std::make_unique<Log>();
   Log& log = *owned_log;
   auto partition = std::make_shared<Partition>(manager.broker().process(), manager.broker().rules(),
