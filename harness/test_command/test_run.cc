@@ -149,7 +149,9 @@ process::ServiceSpec TestHost::spec() {
   spec.launch.command = run_.command;
   spec.launch.variables = whole_environment();
   spec.launch.spin_limit_ns = run_.debugger.empty() ? run_.spin_limit_s * kSecond_ns : 0;
-  spec.launch.wait_limit_s = run_.wait_limit_s;
+  // A thread may wait through all pauses of its test.
+  spec.launch.wait_limit_s = static_cast<std::int32_t>(
+      std::min<std::int64_t>(INT32_MAX, run_.wait_limit_s + kShimPausesOfSite * run_.max_delay_ms / 1000));
   spec.launch.load = static_cast<ShimLoad>(load_idle + (run_.seed - 1) % load_overloaded);
   spec.uses_snapshot = spec.restarts = false;
   spec.role = process::Role::tool;

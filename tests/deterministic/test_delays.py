@@ -24,6 +24,11 @@ JOIN = """
              + text(b"one") + struct.pack(">i", 0))
         return link
 """
+CREATE = JOIN + """
+    link = socket.create_connection(("127.0.0.1", 9092))
+    body = struct.pack(">i", 1) + text(b"orders") + struct.pack(">ihiii?", 1, 1, 0, 0, 9000, False)
+    link.send(struct.pack(">ihhih", 10 + len(body), 19, 2, 1, 0) + body); link.recv(999)
+"""
 
 
 class Delays(Inside):
@@ -85,11 +90,7 @@ class Pauses(Delays):
         self.assertRegex(words, r"fails if the process python\S* stands still for [56]\d\d ms")
 
     def test_brokers_learn_of_a_topic_after_its_response(self):
-        code = JOIN + """
-    link = socket.create_connection(("127.0.0.1", 9092))
-    send(link, 18, b""); link.recv(9999)
-    body = struct.pack(">i", 1) + text(b"orders") + struct.pack(">ihiii?", 1, 1, 0, 0, 9000, False)
-    link.send(struct.pack(">ihhih", 10 + len(body), 19, 2, 1, 0) + body); link.recv(999)
+        code = CREATE + """
     link.send(bytes([0,0,0,14, 0,3, 0,0, 0,0,0,1, 0,0, 0,0,0,0]))
     assert b"orders" in link.recv(9999)
 """
@@ -101,6 +102,24 @@ class Pauses(Delays):
         self.outside(PROGRAM, "replay", recording)
         converted = self.outside(PROGRAM, "convert", recording, code=None)
         self.assertIn("lag of the brokers' metadata is left out", converted.stdout + converted.stderr)
+
+    def test_control_call_waits_for_the_metadata(self):
+        self.sweep(self.script(CREATE + "    control('write_records', topic='orders', records=[{'value': 'tea'}])"),
+                   code=0, seeds=20)
+
+    def test_failure_of_the_run_without_pauses_counts(self):
+        command = ["sh", "-c", f"{sys.executable} -BS -c 'import os; print(os.urandom(4).hex())' | grep -vx \"$0\""]
+        first = self.inside([*command, "none"], "--max-delay=1s").stdout.strip()
+        for options in (["--seeds=2"], []):
+            done = self.inside([*command, first], "--max-delay=1s", "--seed=3", *options, code=1)
+            self.assertIn("fails without any pause", done.stdout)
+
+    def test_test_with_a_drawn_name_is_named(self):
+        self.sweep(python("import os; os.access('/proc/wavetank/start/' + os.urandom(4).hex(), 0)"), code=0, seeds=2)
+        self.assertRegex(self.said, "Tests such as [0-9a-f]{8} get no pauses")
+
+    def test_long_pause_is_no_hang(self):
+        self.sweep(self.script("ask()"), "--wait-limit=5", code=0, seeds=6, delay="20s")
 
     def test_frozen_clock_has_late_requests_too(self):
         self.assertIn("fails if", self.sweep(self.script("assert took_ms() < 300", "--clock=frozen"), code=1))
@@ -156,7 +175,8 @@ class EverySeed(Delays):
         self.assertLess(iterations("json.dumps(list(range(5000)))"), 10_000)
         self.assertGreater(iterations("pass"), 500_000)
         loop = "let count = 0; for (const end = Date.now() + 2000; Date.now() < end;) ++count; console.log(count)"
-        self.assertTrue(100_000 < int(self.inside(["node", "-e", loop]).stdout) < 400_000)
+        self.assertTrue(1_000_000 < int(self.inside(["node", "-e", loop]).stdout) < 1_500_000)
+        self.assertTrue(100_000 < int(self.inside(["node", "-e", loop], "--max-delay=1ms").stdout) < 400_000)
 
     def test_clock_that_falls_behind_is_named(self):
         with subprocess.Popen([PROGRAM, "test", "--", *python("""
@@ -195,7 +215,7 @@ class Frameworks(Delays):
     def test_google_test(self):
         self.write(impatient.GOOGLE_TEST)
         self.outside("c++", "shop.cc", "-o", "shop", "-lgtest_main", "-lgtest")
-        self.check_flaky_tests("./shop")
+        self.check_flaky_tests("./shop", "--gtest_color=yes")
         self.sweep([*SERVE, "--", "./shop", "--gtest_filter=*calm"], code=0, seeds=3)
         self.assertIn("3 tests passed", self.said)
 

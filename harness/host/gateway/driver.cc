@@ -16,7 +16,7 @@ Driver::Driver(Simulated& simulated, const DriverOptions& options, WallClock& wa
       runner_(simulated, static_cast<const RunnerOptions&>(options), *this, wall, recorder) {
   runner_.set_interrupt(&stopping_);
   if (const PauseLink* const pauses = options.listen ? pauses_of_test_run() : nullptr)
-    late_.emplace(*pauses, runner_, wall);
+    late_.emplace(*pauses, runner_, wall, options.clock == ClockMode::flow && options.drive == Drive::thread);
 }
 
 Driver::~Driver() {
@@ -136,7 +136,8 @@ void Driver::on_finding() {
 void Driver::turn(DurationNs at_most_wall_ns) {
   in_turn_ = true;
   ++stats_.turns;
-  const bool busy = !mailbox_.empty() || work_left() || stopping_.load();
+  const bool busy =
+      (!mailbox_.empty() && !(late_ && late_->holds_calls())) || work_left() || stopping_.load();
   if (late_) at_most_wall_ns = std::min(at_most_wall_ns, late_->wait_ns());
   const DurationNs wait_ns = runner_.prepare_sleep(busy ? 0 : at_most_wall_ns);
   ready_ = poller_->wait(wait_ns == kNever_ns ? -1 : wait_ns);

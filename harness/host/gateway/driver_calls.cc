@@ -14,6 +14,7 @@ bool Driver::post(std::function<void()> work) {
 }
 
 void Driver::run_calls() {
+  if (late_ && late_->holds_calls()) return;
   for (Mailbox::Work& work : mailbox_.take()) {
     work();
     work = nullptr;

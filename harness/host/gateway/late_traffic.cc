@@ -44,6 +44,8 @@ void LateTraffic::Direction<Item>::release(TimeNs now_ns, std::vector<Item>& due
 
 DurationNs LateTraffic::pass_request(Link& link, const FrameScanner::Head& head) {
   constexpr std::size_t kMaxUnanswered = 1000;  // A Produce with acks=0 gets no response.
+  constexpr DurationNs kRecovery_ns =
+      50 * kMillisecond_ns;  // With real delays, a leader has to open its log.
   if (!link.is_kafka) return pauses_.pass(site_request, pulsar_command_in(head));
   ByteReader reader(head);
   const kafka::ApiSpec* const api = kafka::find_api(reader.i16());
@@ -52,9 +54,10 @@ DurationNs LateTraffic::pass_request(Link& link, const FrameScanner::Head& head)
   if (link.unanswered.size() == kMaxUnanswered) link.unanswered.pop_front();
   link.unanswered.emplace_back(reader.i32(), api->name);
   const DurationNs delay_ns = pauses_.pass(site_request, api->name);
-  if (runner_.options().clock == ClockMode::flow && std::ranges::count(kMetadataChanges, api->name) > 0) {
-    if (const DurationNs lag_ns = pauses_.pass(site_metadata, api->name))
-      runner_.delay_metadata(delay_ns + lag_ns);
+  if (!can_lag_ || std::ranges::count(kMetadataChanges, api->name) == 0) return delay_ns;
+  if (const DurationNs lag_ns = pauses_.pass(site_metadata, api->name)) {
+    runner_.delay_metadata(delay_ns + lag_ns);
+    lags_until_ns_ = std::max(lags_until_ns_, wall_.monotonic_ns() + delay_ns + lag_ns + kRecovery_ns);
   }
   return delay_ns;
 }
@@ -105,7 +108,7 @@ void LateTraffic::pass(std::vector<Output>& outputs) {
 }
 
 DurationNs LateTraffic::wait_ns() const {
-  TimeNs due_ns = kNever_ns;
+  TimeNs due_ns = holds_calls() ? lags_until_ns_ : kNever_ns;
   for (const auto& [connection, link] : links_) {
     if (!link.in.held.empty()) due_ns = std::min(due_ns, link.in.due_ns);
     if (!link.out.held.empty()) due_ns = std::min(due_ns, link.out.due_ns);

@@ -15,8 +15,9 @@ namespace wt::harness {
 
 class LateTraffic {
  public:
-  LateTraffic(const PauseLink& pauses, Runner& runner, WallClock& wall)
-      : pauses_(pauses), runner_(runner), wall_(wall) {}
+  // The metadata can lag only if the clock flows, and control calls can wait.
+  LateTraffic(const PauseLink& pauses, Runner& runner, WallClock& wall, bool can_lag)
+      : pauses_(pauses), runner_(runner), wall_(wall), can_lag_(can_lag) {}
 
   void add(ConnectionId connection, bool is_kafka) { links_[connection].is_kafka = is_kafka; }
   void remove(ConnectionId connection) { links_.erase(connection); }
@@ -27,6 +28,8 @@ class LateTraffic {
   void pass(std::vector<Output>& outputs);
   // Returns the wall time until something is due, or kNever_ns.
   DurationNs wait_ns() const;
+  // Unlike a client, a control call does not retry, so it waits until the brokers have their metadata.
+  bool holds_calls() const { return lags_until_ns_ != 0 && wall_.monotonic_ns() < lags_until_ns_; }
 
  private:
   template <class Item>
@@ -52,6 +55,8 @@ class LateTraffic {
   const PauseLink& pauses_;
   Runner& runner_;
   WallClock& wall_;
+  const bool can_lag_;
+  TimeNs lags_until_ns_ = 0;
   std::map<ConnectionId, Link> links_;
 };
 

@@ -15,10 +15,12 @@ static int64_t work_of_python(Loop* loop) {
   return objects < kLeastObjects ? 0 : (int64_t)kObject_ns << ((63 - __builtin_clzl(objects)) & ~1);
 }
 
-// Other runtimes show nothing of their work, so the readings of a long loop become ever slower.
+// Other runtimes show nothing of their work, so the readings of a long loop become ever slower. A loop that
+// only stamps many items looks the same, and without --max-delay it must keep the speed that it had in 0.7.0.
 static int64_t work_of_long_loop(const Loop* loop) {
-  enum { kFreeReadings = 20000, kReadingsPerNanosecond = 4, kSlowestReading_ns = 20 * kMicrosecond_ns };
-  const int64_t reading_ns = larger(0, loop->charged_readings - kFreeReadings) / kReadingsPerNanosecond;
+  enum { kReadingsPerNanosecond = 4, kSlowestReading_ns = 20 * kMicrosecond_ns };
+  const int64_t free_readings = tree->setup.has_pauses != 0 ? 20000 : 1 << 20;
+  const int64_t reading_ns = larger(0, loop->charged_readings - free_readings) / kReadingsPerNanosecond;
   return smaller(reading_ns, kSlowestReading_ns) * kBlock_readings;
 }
 

@@ -48,7 +48,8 @@ PauseLedger::PauseLedger(const std::vector<faults::Fault>& pauses, bool learns) 
 void PauseLedger::begin_section(const std::string& name, TimeNs time_ns) {
   section_ = name.empty() ? absl::StrCat("part ", ++parts_) : as_utf8(name);
   sites_.clear();
-  if (log_.sections.size() < kMaxLoggedSections) log_.sections.push_back({section_, time_ns, !name.empty()});
+  if (log_.sections.size() < kMaxLoggedSections && log_.sites.size() < kMaxLoggedSites)
+    log_.sections.push_back({section_, time_ns, !name.empty()});
 }
 
 ShimPauses PauseLedger::add_site(const ShimSite& site, const std::string& subject) {

@@ -58,6 +58,9 @@ class DelaySweep {
   void prepare(const TestRun& seed) const;
   bool take(const TestRun& seed, int code);
   void count_endings(const WholeRun& whole);
+  void warn_of_gaps(const WholeRun& whole);
+  // Returns the exit code.
+  int conclude();
   void explain_all(const std::vector<FlakyTest*>& tests, std::size_t jobs) const;
   void print_table(const std::vector<FlakyTest*>& tests) const;
 
@@ -68,6 +71,8 @@ class DelaySweep {
   SweepTally tally_;
   TestRun first_failed_ = run_;
   int code_ = 0;
+  bool has_table_ = false;
+  bool has_named_gap_ = false;
   std::int64_t seeds_ = 0;
   std::int64_t failed_seeds_ = 0;
   std::int64_t pauses_ = 0;
@@ -109,12 +114,40 @@ void DelaySweep::count_endings(const WholeRun& whole) {
       if (is_section_of(pause.site.group, test)) longest_ms = std::max(longest_ms, pause.delay_ms);
     }
     FlakyTest& flaky = flaky_[name];
-    if (++flaky.failures == 1 && !name.empty() && code_ != 0)
+    if (++flaky.failures == 1 && !name.empty() && failed_seeds_ > 0)
       tell_user(absl::StrCat(name, " fails under seed ", whole.run().seed, "."));
     if (longest_ms >= flaky.longest_ms) continue;
     flaky.mildest = {name, whole.run().seed, fired};
     flaky.longest_ms = longest_ms;
   }
+}
+
+void DelaySweep::warn_of_gaps(const WholeRun& whole) {
+  for (const Simulation& simulation : whole.suite().simulations()) {
+    for (const process::PauseLog::Section& section : simulation.pauses.sections) {
+      if (!section.is_named || draw_.knows(section.name) || std::exchange(has_named_gap_, true)) continue;
+      tally_.warn_once(
+          "Tests such as " + printable(section.name) +
+          " get no pauses, because the run without pauses had no test of that name. Give them names that "
+          "no seed changes.");
+    }
+  }
+}
+
+// A failure of the run without pauses counts too, if no seed has shown it.
+int DelaySweep::conclude() {
+  if (ending_signal() != 0) return code_;
+  if (pauses_ == 0) tally_.warn_once("No pause has happened, so the seeds had only their short delays.");
+  const auto is_news = [this](const auto& one) {
+    return one.second.has_failed() && !flaky_.contains(one.first);
+  };
+  if (std::ranges::none_of(calm_.endings(), is_news)) return code_;
+  count_endings(calm_);
+  ++failed_seeds_;
+  if (code_ != 0) return code_;
+  write_whole(STDOUT_FILENO, search::read_file(calm_.run().output_file()));
+  tell_user("The command fails in its first run, which has seed 1 and no pauses.");
+  return calm_.exit_code();
 }
 
 // Without the names of tests, another failure could not be told from the first.
@@ -125,6 +158,7 @@ bool DelaySweep::take(const TestRun& seed, int code) {
   }
   const WholeRun whole(seed, code);
   count_endings(whole);
+  warn_of_gaps(whole);
   const bool names_tests = whole.endings().size() > 1 || calm_.endings().size() > 1;
   if (code == 0) {
     SweepTally::Tests tests;
@@ -147,13 +181,10 @@ bool DelaySweep::take(const TestRun& seed, int code) {
 }
 
 int DelaySweep::run_many(std::uint64_t count, std::size_t jobs) {
+  has_table_ = true;
   try_seeds(run_, count, jobs,
             {std::bind_front(&DelaySweep::prepare, this), std::bind_front(&DelaySweep::take, this)});
-  if (code_ != 0 || ending_signal() != 0) return code_;
-  if (pauses_ == 0) tally_.warn_once("No pause has happened, so the seeds had only their short delays.");
-  if (calm_.ending_of("").how != How::passed)
-    tally_.warn_once(
-        "Seed 1 fails without pauses. What did not run in it has had no pauses in the other seeds.");
+  if (const int code = conclude(); code != 0 || ending_signal() != 0) return code;
   tally_.print_summary(
       absl::StrCat("They had ", counted(pauses_, "pause"), " of up to ", run_.max_delay_ms, " ms."));
   return 0;
@@ -161,10 +192,12 @@ int DelaySweep::run_many(std::uint64_t count, std::size_t jobs) {
 
 int DelaySweep::run_one() {
   prepare(run_);
-  const int code = run_once(run_);
-  if (code != 0 && ending_signal() == 0) count_endings(WholeRun(run_, code));
-  failed_seeds_ = code == 0 ? 0 : 1;
-  return code;
+  code_ = run_once(run_);
+  if (ending_signal() != 0) return code_;
+  const WholeRun whole(run_, code_);
+  count_endings(whole);
+  warn_of_gaps(whole);
+  return conclude();
 }
 
 void DelaySweep::explain_all(const std::vector<FlakyTest*>& tests, std::size_t jobs) const {
@@ -230,7 +263,7 @@ void DelaySweep::report(std::size_t jobs) {
     write_whole(STDOUT_FILENO,
                 "\n" + search::finding_text({.example = *flaky->explanation, .confirmed = true}, summary));
   }
-  if (seeds_ > 1) print_table(tests);
+  if (has_table_) print_table(tests);
 }
 
 }  // namespace

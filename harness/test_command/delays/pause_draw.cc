@@ -44,6 +44,7 @@ std::int64_t draw_delay_ms(RandomStream& random, std::int64_t max_delay_ms) {
 }  // namespace
 
 void PauseDraw::add(const process::PauseLog& log) {
+  for (const process::PauseLog::Section& section : log.sections) known_.insert(section.name);
   for (const process::PauseLog::Site& site : log.sites) {
     const Fault& pause = site.last_pass;
     Fault& known = sections_[pause.site.group]

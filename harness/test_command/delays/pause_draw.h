@@ -11,11 +11,13 @@ class PauseDraw {
   // Returns one to three pauses for each section. They depend on no other section, so a test keeps its pauses
   // when a filter leaves out the others.
   std::vector<faults::Fault> pauses(std::uint64_t seed, std::int64_t max_delay_ms) const;
+  bool knows(const std::string& section) const { return known_.contains(section); }
   bool has_requests() const { return has_requests_; }
 
  private:
   using Sites = std::map<std::string, process::PauseLog::Site>;  // by their stems
   std::map<std::string, std::array<Sites, kPauseSites>> sections_;
+  std::set<std::string> known_;  // Those without a site are among them.
   bool has_requests_ = false;
 };
 

@@ -34,7 +34,8 @@ bool is_section_of(const std::string& section, const SuiteTest& test) {
 
 // The command's exit code decides whether a seed has failed. A script may expect a test to fail, or repeat
 // it.
-WholeRun::WholeRun(TestRun run, int exit_code) : run_(std::move(run)), suite_(run_, exit_code) {
+WholeRun::WholeRun(TestRun run, int exit_code)
+    : run_(std::move(run)), exit_code_(exit_code), suite_(run_, exit_code) {
   for (const SuiteTest& test : suite_.tests()) {
     if (test.reported != nullptr && (exit_code != 0 || !test.reported->ending.has_failed()))
       endings_[test.name] = test.reported->ending;

@@ -16,6 +16,7 @@ class WholeRun {
   WholeRun(TestRun run, int exit_code);
 
   const TestRun& run() const { return run_; }
+  int exit_code() const { return exit_code_; }
   const Suite& suite() const { return suite_; }
   // The empty name stands for the command, which fails only if no test explains its exit code.
   const std::map<std::string, TestEnding>& endings() const { return endings_; }
@@ -29,6 +30,7 @@ class WholeRun {
   void blame_last_tests(const Simulation& simulation);
 
   const TestRun run_;
+  const int exit_code_;
   const Suite suite_;
   std::map<std::string, TestEnding> endings_;
 };

@@ -80,6 +80,9 @@ Arguments running_arguments(Framework framework, Arguments given, const std::str
     given.insert(given.begin(),
                  "-test.run=^" + test + "$" + filter.substr(std::min(filter.find('/'), filter.size())));
   } else if (framework == Framework::google_test) {
+    // The shim knows the start of a test by its plain line.
+    std::erase_if(given,
+                  [](const std::string& word) { return RE2::FullMatch(word, "--gtest_(color|brief).*"); });
     given.insert(given.end(), {"--gtest_repeat=1", "--gtest_output=json:" + report});
     if (!test.empty()) given.push_back("--gtest_filter=" + test);
   } else {

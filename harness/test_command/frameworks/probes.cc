@@ -128,8 +128,8 @@ void Probes::adapt(process::Program& program, const std::string& name, const std
   if (framework == Framework::junit) return adapt_junit(program, variables);
   variables[kProbedVariable] = "1";
   if (framework == Framework::node) return adapt_node(program.arguments, report);
-  variables.erase("GTEST_TOTAL_SHARDS");
-  variables.erase("GTEST_SHARD_INDEX");
+  for (const char* const variable : {"GTEST_TOTAL_SHARDS", "GTEST_SHARD_INDEX", "GTEST_COLOR", "GTEST_BRIEF"})
+    variables.erase(variable);
   adapt_compiled(program, name, framework, report);
 }
 
