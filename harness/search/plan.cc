@@ -3,8 +3,6 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
-#include <functional>
-#include <numeric>
 #include <set>
 #include <span>
 #include <utility>
@@ -203,42 +201,44 @@ Trial Plan::random_list(std::size_t number, std::uint64_t length) const {
 
 namespace {
 
+std::vector<Trial> fewer_pauses(const Trial& trial) {
+  constexpr std::ptrdiff_t kLongList = 5;
+  const std::ptrdiff_t size = std::ssize(trial.faults);
+  std::vector<Trial> fewer;
+  const auto leave_out_each_of = [&](std::ptrdiff_t parts) {
+    for (std::ptrdiff_t part = parts; part-- > 0;) {
+      std::vector<Fault>& pauses = fewer.emplace_back(trial).faults;
+      pauses.erase(pauses.begin() + size * part / parts, pauses.begin() + size * (part + 1) / parts);
+    }
+  };
+  if (size < 2) return fewer;
+  for (std::ptrdiff_t parts = 2; size >= kLongList && parts < size; parts *= 2) leave_out_each_of(parts);
+  leave_out_each_of(size);
+  if (size >= kLongList) return fewer;
+  // Pauses that only add up to a timeout are better told as one.
+  std::int64_t sum_ms = 0;
+  for (const Fault& pause : trial.faults) sum_ms += pause.delay_ms;
+  for (Fault pause : trial.faults) {
+    pause.delay_ms = sum_ms;
+    fewer.emplace_back(trial).faults = {pause};
+  }
+  return fewer;
+}
+
 // A candidate is tried only if those before it have not failed, so it keeps what they have shown. That makes
 // the shorter delays a bisection.
 std::vector<Trial> simpler_pauses(Trial trial) {
-  constexpr std::ptrdiff_t kLongList = 5;
   constexpr std::int64_t kSteps = 12;
   std::vector<Trial> simpler;
-  const auto leave_out = [&](std::ptrdiff_t begin, std::ptrdiff_t end) {
-    std::vector<Fault>& pauses = simpler.emplace_back(trial).faults;
-    pauses.erase(pauses.begin() + begin, pauses.begin() + end);
-  };
-  const std::ptrdiff_t size = std::ssize(trial.faults);
-  for (std::ptrdiff_t parts = 2; size >= kLongList && parts < size; parts *= 2) {
-    for (std::ptrdiff_t part = parts; part-- > 0;) leave_out(size * part / parts, size * (part + 1) / parts);
-  }
-  const bool is_bisected =
-      std::ranges::all_of(trial.faults, [](const Fault& one) { return one.harmless_ms.has_value(); });
-  const Trial whole = trial;
-  for (std::ptrdiff_t index = size; index-- > 0;) {
-    std::optional<std::int64_t>& harmless_ms = trial.faults[static_cast<std::size_t>(index)].harmless_ms;
-    if (!harmless_ms && size > 1) leave_out(index, index + 1);
-    harmless_ms = harmless_ms.value_or(0);
-  }
-  // Pauses that only add up to a timeout are better told as one.
-  for (std::size_t index = 0; !is_bisected && size > 1 && size < kLongList && index < whole.faults.size();
-       ++index) {
-    Fault pause = whole.faults[index];
-    pause.delay_ms = std::transform_reduce(whole.faults.begin(), whole.faults.end(), std::int64_t{0},
-                                           std::plus(), std::mem_fn(&Fault::delay_ms));
-    simpler.emplace_back(whole).faults = {pause};
-  }
+  if (!trial.faults.front().harmless_ms) simpler = fewer_pauses(trial);
+  for (Fault& pause : trial.faults) pause.harmless_ms = pause.harmless_ms.value_or(0);
   for (std::size_t index = 0; index < trial.faults.size(); ++index) {
     Fault& pause = trial.faults[index];
-    while (pause.delay_ms - *pause.harmless_ms > std::max<std::int64_t>(1, pause.delay_ms / kSteps)) {
-      const std::int64_t middle_ms = (pause.delay_ms + *pause.harmless_ms) / 2;
-      simpler.emplace_back(trial).faults[index].delay_ms = middle_ms;
-      pause.harmless_ms = middle_ms;
+    for (std::int64_t harmless_ms = pause.harmless_ms.value_or(0);
+         pause.delay_ms - harmless_ms > std::max<std::int64_t>(1, pause.delay_ms / kSteps);) {
+      harmless_ms = (pause.delay_ms + harmless_ms) / 2;
+      simpler.emplace_back(trial).faults[index].delay_ms = harmless_ms;
+      pause.harmless_ms = harmless_ms;
     }
   }
   return simpler;

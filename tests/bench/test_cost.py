@@ -2,7 +2,7 @@
 
   test_cost.py PROGRAM [--rounds N] [--without-real-time] -- COMMAND...
 
-It also prints what --isolated costs, and what --postgres adds to each further seed.
+It also prints what --isolated costs, what --postgres adds to each further seed, and what a seed with --max-delay costs.
 The figures are medians. Memory is the largest sum of the PSS of all descendants, sampled ten times a second.
 """
 import argparse
@@ -58,6 +58,14 @@ def further_seed_s(test):
     return (many[0] - one[0]) / FURTHER_SEEDS
 
 
+def cost_of_seed(test, command):
+    """Returns the CPU time of a further seed, and the memory. The sweep's first runs cost the same for any count."""
+    (_, one_s, _, _), (_, many_s, peak_mib, code) = (
+        measure([*test, f"--seeds={count}", "--", *command]) for count in (1, 1 + FURTHER_SEEDS))
+    assert code == 0, f"{test} has failed, so its time would include the explanations"
+    return (many_s - one_s) / FURTHER_SEEDS, max(1, peak_mib)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program")
@@ -81,6 +89,9 @@ def main():
     cpu, memory = (one / plain for one, plain in zip(costs["--isolated"], costs["wavetank test"], strict=True))
     print(f"--isolated takes {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.2)")
     print(f"--postgres adds {further_seed_s([*test, '--postgres']) - further_seed_s(test):.2f} s to a seed (limit 0.5)")
+    cpu, memory = (one / plain for one, plain in zip(cost_of_seed([*test, "--max-delay=1s"], arguments.command),
+                                                     cost_of_seed([*test, "--isolated"], arguments.command), strict=True))
+    print(f"a seed with --max-delay takes {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.3)")
 
 
 if __name__ == "__main__":

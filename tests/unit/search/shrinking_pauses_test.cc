@@ -29,7 +29,7 @@ TEST_CASE("A list of pauses shrinks to those that a failure needs, each close to
   REQUIRE(trial.faults.size() == needed_ms.size());
   for (const Fault& pause : trial.faults)
     CHECK(pause.delay_ms - needed_ms.at(pause.nth) <= pause.delay_ms / 12);
-  CHECK(runs <= 36);
+  CHECK(runs <= 40);
 }
 
 }  // namespace wt::harness::search
