@@ -77,8 +77,10 @@ class Judge {
     if (options_.wants_exactly_once && has_logs)
       judgement_.anomalies = check_exactly_once(history_, audit_, witness_.excuses());
     if (!judgement_.anomalies.empty()) return std::move(judgement_);
-    if (!is_sound(history_)) {
-      look_for_zombies();
+    const std::optional<clients::History> in_time = has_logs ? without_late_results() : std::nullopt;
+    const clients::History& history = in_time ? *in_time : history_;
+    if (!is_sound(history)) {
+      look_for_zombies(history);
     } else if (hanging_) {
       report_zombie(*hanging_, {});
     }
@@ -193,9 +195,29 @@ class Judge {
     for (const WorkloadCheck& workload : workload_checks()) {
       if (!workload.drain(ending_)) return stuck(workload.subject, workload.stuck);
     }
+    reads_begun_ = history_.last;
     read_all(kAllReader, "read_uncommitted", audit_.all);
     read_all(kCommittedReader, "read_committed", audit_.committed);
     return problem_.empty() || stuck("reader", problem_);
+  }
+
+  // The judge waits only for clients, so a command in the background can store a record behind the final
+  // readers. Returns nothing if none has.
+  std::optional<clients::History> without_late_results() {
+    const auto is_late = [this](const clients::History::Write& write) {
+      return write.fate == clients::Fate::done && write.ended > reads_begun_;
+    };
+    if (std::ranges::none_of(history_.writes, is_late)) return std::nullopt;
+    clients::History in_time = history_;
+    std::set<std::string> topics;
+    for (clients::History::Write& write : in_time.writes) {
+      if (!is_late(write)) continue;
+      clients::forget_result(write);
+      topics.insert(write.place.first);
+    }
+    leave_out(Gap::unfinished, "The records that were stored in " + clients::name_list(topics) +
+                                   " after the judge had begun its final reads are not judged.");
+    return in_time;
   }
 
   // Each replica applies retention by itself, so a share group may have skipped records that the present
@@ -263,10 +285,10 @@ class Judge {
   }
 
   // What a returned zombie does not explain comes first, so that Kafka's defect hides no other.
-  void look_for_zombies() {
+  void look_for_zombies(const clients::History& history) {
     const std::vector<clients::Anomaly> all = judgement_.anomalies;
     const std::string problem = all.empty() ? judgement_.of_storage->what : all.front().what;
-    const auto zombie = blame_zombies(history_, witness_.deposed().confirmations(), problem,
+    const auto zombie = blame_zombies(history, witness_.deposed().confirmations(), problem,
                                       [this](const clients::History& rest) { return is_sound(rest); });
     if (zombie) report_zombie(*zombie, all);
   }
@@ -501,6 +523,7 @@ class Judge {
   Judgement judgement_;
   std::string problem_;
   std::set<std::string> removed_;
+  clients::History::Moment reads_begun_ = 0;
   clients::Findings findings_{history_};
   bool has_sought_blocked_ids_ = false;
   std::optional<clients::Anomaly> hanging_;  // It names the first transaction that the judge had to abort.
