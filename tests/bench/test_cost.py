@@ -89,8 +89,8 @@ def main():
     cpu, memory = (one / plain for one, plain in zip(costs["--isolated"], costs["wavetank test"], strict=True))
     print(f"--isolated takes {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.2)")
     print(f"--postgres adds {further_seed_s([*test, '--postgres']) - further_seed_s(test):.2f} s to a seed (limit 0.5)")
-    cpu, memory = (one / plain for one, plain in zip(cost_of_seed([*test, "--max-delay=1s"], arguments.command),
-                                                     cost_of_seed([*test, "--isolated"], arguments.command), strict=True))
+    delayed, calm = (cost_of_seed([*test, option], arguments.command) for option in ("--max-delay=1s", "--isolated"))
+    cpu, memory = (one / plain for one, plain in zip(delayed, calm, strict=True))
     print(f"a seed with --max-delay takes {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.3)")
 
 

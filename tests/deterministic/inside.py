@@ -59,7 +59,8 @@ class Inside(unittest.TestCase):
         """A daemon still writes to its home after `--stop` has returned."""
         self.outside("gradle", "--stop")
         for log in self.folder.glob("home/daemon/*/daemon-*.out.log"):
-            with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(int(re.search("[0-9]+", log.name)[0]))) as daemon:
+            pid = int(re.search("[0-9]+", log.name)[0])
+            with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(pid)) as daemon:
                 select.select([daemon], [], [], 60)
 
     def repeat(self, output, code):

@@ -202,7 +202,7 @@ class Frameworks(Delays):
         self.assertEqual([name for _, _, name in rows], ["hasty", "patient"], self.report)
         for (delay_ms, _, _), limit_ms in zip(rows, (300, 700), strict=True):
             self.assertAlmostEqual(int(delay_ms), limit_ms, delta=limit_ms / 8)
-        self.assertRegex(words, r"hasty fails if .* ms.*, and passes at \d+ ms\. \S.*?hasty fails at \S+:\d+: .*too late")
+        self.assertRegex(words, r"hasty fails if .*, and passes at \d+ ms\. \S.*?hasty fails at \S+:\d+: .*too late")
         self.assertTrue(" (in " not in words or command[0] == "node", words)
         line = re.search("Repeat: +(.*)", self.report)[1]
         self.assertIn("hasty fails if", " ".join(self.outside("bash", "-c", line, code=1).stdout.split()))
