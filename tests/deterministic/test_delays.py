@@ -51,7 +51,7 @@ class Pauses(Delays):
         self.assertTrue(360 < passing < failing < 440, words)
         self.assertRegex(words, "too late.*what happened, in seconds.*Metadata.* Smallest delay .* The command")
         again = [self.repeat(self.said, 1) for _ in range(2)]
-        self.assertEqual(again[0].stdout + again[0].stderr, again[1].stdout + again[1].stderr)
+        self.assertEqual(*(re.sub(r"\w+\.wtj", "", one.stdout + one.stderr) for one in again))
         self.assertIn("fails if", again[0].stdout)
         self.outside(PROGRAM, "replay", re.search(r"wavetank report (\S+)", words)[1])
 

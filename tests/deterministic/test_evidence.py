@@ -28,7 +28,7 @@ class Shop(unittest.TestCase):
     def test_later(self): self.skipTest("")
 """})
         said = self.inside([PROGRAM, "serve", "--port=9092", "--", sys.executable, "-BSm", "unittest"], "--seeds=2")
-        self.assertIn("2 tests passed, 2 skipped, 2 clusters and 10 requests.\n", said.stderr)
+        self.assertIn("2 tests passed, 2 skipped, 2 clusters and 10 requests. Their", said.stderr)
         self.assertNotIn("warning", said.stderr)
 
     def test_seeds_that_did_nothing_get_warnings(self):
