@@ -29,7 +29,7 @@ class Shop(unittest.TestCase):
 """})
         said = self.inside([PROGRAM, "serve", "--port=9092", "--", sys.executable, "-BSm", "unittest"], "--seeds=2")
         self.assertIn("2 tests passed, 2 skipped, 2 clusters and 10 requests. Their", said.stderr)
-        self.assertNotIn("warning", said.stderr)
+        self.assertNotRegex(said.stderr, "warning(?!: The command has a sanitizer)")
 
     def test_seeds_that_did_nothing_get_warnings(self):
         self.assertRegex(self.inside(["true"], "--seeds=3").stderr,

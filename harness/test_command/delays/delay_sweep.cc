@@ -246,6 +246,7 @@ void DelaySweep::print_table(const std::vector<FlakyTest*>& tests) const {
 void DelaySweep::report(std::size_t jobs) {
   constexpr std::size_t kMaxExplained = 20;
   std::vector<FlakyTest*> tests;
+  tests.reserve(flaky_.size());
   for (auto& [name, flaky] : flaky_) tests.push_back(&flaky);
   if (tests.empty() || !run_.debugger.empty()) return;
   std::ranges::stable_sort(tests, std::greater(), &FlakyTest::failures);

@@ -24,7 +24,7 @@ GROUPS = {
     "embed": ["http", "api", "agent", "refusals"],
     "campaign": ["", "process_api", "refusals"],
     "replay": ["scenario", "fuzzer", "convert"],
-    "test_command": ["frameworks", "", "search"],
+    "test_command": ["frameworks", "", "search", "delays"],
     "frozen": ["skip", "rdkafka"],
     "cli": ["launch", "", "linux", "program", "refusals"],
     "wasm": [""],
