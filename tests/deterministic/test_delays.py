@@ -196,8 +196,8 @@ class EverySeed(Delays):
 
 
 class Frameworks(Delays):
-    def check_flaky_tests(self, *command, seeds=24):
-        words = self.sweep([*SERVE, "--", *command], code=1, seeds=seeds)
+    def check_flaky_tests(self, *command, seeds=24, code=1):
+        words = self.sweep([*SERVE, "--", *command], code=code, seeds=seeds)
         rows = re.findall(rf"^ +(\d+) ms +(\d+) of {seeds} .*?([a-z]+)$", self.report, re.MULTILINE)
         self.assertEqual([name for _, _, name in rows], ["hasty", "patient"], self.report)
         for (delay_ms, _, _), limit_ms in zip(rows, (300, 700), strict=True):
@@ -205,7 +205,7 @@ class Frameworks(Delays):
         self.assertRegex(words, r"hasty fails if .*, and passes at \d+ ms\. \S.*?hasty fails at \S+:\d+: .*too late")
         self.assertTrue(" (in " not in words or command[0] == "node", words)
         line = re.search("Repeat: +(.*)", self.report)[1]
-        self.assertIn("hasty fails if", " ".join(self.outside("bash", "-c", line, code=1).stdout.split()))
+        self.assertIn("hasty fails if", " ".join(self.outside("bash", "-c", line, code=code).stdout.split()))
 
     def test_pytest(self):
         self.write(impatient.PYTHON)
@@ -223,7 +223,7 @@ class Frameworks(Delays):
         self.write(impatient.CATCH2)
         self.outside("sh", "-c",
                      "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
-        self.check_flaky_tests("./shop")
+        self.check_flaky_tests("./shop", code=None)  # The exit code counts the failures, or is 42.
 
     def test_go(self):
         self.write(impatient.GO)
