@@ -212,33 +212,13 @@ class DeliveryJudge {
     }
   }
 
-  // As in Pulsar, an acknowledgement of a whole batch does not conflict with a committed one of a part of it.
-  bool follows_part_of_batch(const std::vector<const Delivery*>& got, std::int64_t entry, std::uint32_t one,
-                             std::uint32_t other) const {
-    if (history_.transactions[other - 1].ending < history_.transactions[one - 1].ending)
-      std::swap(one, other);
-    std::set<std::int32_t> batch;
-    std::map<std::uint32_t, std::set<std::int32_t>> named;  // by transaction
-    for (const History::Write* const write : writes_.writes_in(place_)) {
-      if (write->id.first == entry) batch.insert(write->id.second);
-    }
-    for (const Delivery* const delivery : got) {
-      if (delivery->id.first != entry) continue;
-      batch.insert(delivery->id.second);
-      for (const std::uint32_t transaction : delivery->acknowledged_in)
-        named[transaction].insert(delivery->id.second);
-    }
-    return named[one] != batch && named[other] == batch;
-  }
-
   // A conflict keeps two consumers from committing the results of one message.
   void check_transactional_acknowledgements(const std::vector<const Delivery*>& got) {
     std::map<History::MessageId, std::uint32_t> committed;
     for (const Delivery* const one : got) {
       for (const std::uint32_t transaction : one->acknowledged_in) {
         if (transaction == 0 || fate_of(transaction) != Fate::done || one->cumulative) continue;
-        const std::uint32_t first = committed.try_emplace(one->id, transaction).first->second;
-        if (first == transaction || follows_part_of_batch(got, one->id.first, first, transaction)) continue;
+        if (committed.try_emplace(one->id, transaction).first->second == transaction) continue;
         Scope scope = scope_of(*one);
         scope.at = kEndOfRun;
         findings_.add(AnomalyKind::reprocessed, scope,

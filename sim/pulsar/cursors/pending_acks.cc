@@ -47,7 +47,7 @@ bool PendingAcks::conflicts(const PendingAck& ack, const AckState& acks) const {
   }
   if (acks.is_acked(ack.ordinal)) return true;
   const AckSet* const unacked = acks.left_of(ack.ordinal);
-  if (!ack.left.empty() && unacked != nullptr && overlaps(ack, *unacked)) return true;
+  if (unacked != nullptr && (ack.left.empty() || overlaps(ack, *unacked))) return true;
   const std::vector<PendingAck>* const others = of_entry(ack.ordinal);
   return others != nullptr && std::any_of(others->begin(), others->end(), [&ack](const PendingAck& other) {
            // Clients that do not say the size of a batch acknowledge its last message as the whole entry.

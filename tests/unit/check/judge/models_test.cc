@@ -293,30 +293,6 @@ TEST_CASE("only one committed Pulsar transaction acknowledges a message") {
         "history.reprocessed");
 }
 
-TEST_CASE("only a whole batch may be acknowledged again, and only after a part of it") {
-  const auto check_of = [](const std::string& first, const std::string& second) {
-    const auto round = [](const std::string& values, const char* end) {
-      return absl::StrCat("step { begin_transaction { client: 's' } } step { poll { client: 's' count: 2 } }",
-                          "step { acknowledge { client: 's' value: [", values, "] } } step { ", end,
-                          "_transaction { client: 's' } }");
-    };
-    return check_after(R"(
-      step { create_topic { name: "t" partitions: 1 } }
-      step { add_client { name: "p" pulsar_producer { topic: "t" } } }
-      step { send { client: "p" value: ["a", "b"] } }
-      step { add_client { name: "s"
-                          pulsar_consumer { topic: "t" subscription: "s" transaction_timeout_ms: 9000 } } })" +
-                           round(first, "abort") + round(second, "commit"),
-                       [](History& all) {
-                         all.transactions.front() = {Fate::done, all.deliveries.front().seen};
-                       });
-  };
-  CHECK(check_of("'a'", "'a', 'b'").empty());
-  CHECK(check_of("'a'", "'a'") == "history.reprocessed");
-  CHECK(check_of("'a', 'b'", "'a'") == "history.reprocessed");
-  CHECK(check_of("'a', 'b'", "'a', 'b'") == "history.reprocessed");
-}
-
 TEST_CASE("a confirmed administrative change must have its effect, and an offset has two bounds") {
   const std::string begin = R"(
     step { create_topic { name: "t" partitions: 1 } }
