@@ -7,7 +7,7 @@
 #include "harness/cli/commands.h"
 #include "harness/core/journal/paths.h"
 #include "harness/core/timeline/text.h"
-#include "harness/replay/convert/conversion.h"
+#include "harness/replay/convert/fallback.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -61,14 +61,16 @@ int convert_recording(const ConvertArguments& arguments) {
     transcript->notes.insert("Only a part of the recording is converted: " + transcript->problem + ".");
     exit_code = kExitDamaged;
   }
-  convert::Conversion conversion = convert::convert(*transcript);
+  convert::Reproduction result{convert::convert(*transcript)};
+  convert::Conversion& conversion = result.conversion;
   std::string verdict =
       transcript->problem.empty() ? "reproduces the recording." : "reproduces only a part of the recording.";
-  std::vector<std::string> missing;
-  if (!conversion.difference.empty()) {
-    verdict = "does not reproduce the recording. " + conversion.difference;
+  if (!arguments.check.empty() && !conversion.difference.empty()) {
+    const std::string note =
+        "The scenario is not shrunk, because simulated clients do not repeat the recording.";
+    conversion.notes.insert(note);
+    transcript->notes.insert(note);
     exit_code = std::max(exit_code, kExitDifference);
-    if (!arguments.check.empty()) conversion.notes.insert("The scenario is not shrunk.");
   } else if (!arguments.check.empty()) {
     tell_of_conversion("Shrinking " + counted(std::ssize(conversion.scenario.steps), "step") + "…");
     const StatusOr<traffic::History> history = traffic::read_history(*journal);
@@ -83,19 +85,21 @@ int convert_recording(const ConvertArguments& arguments) {
           fail_conversion(arguments.file, message_of(small.status()), std::max(exit_code, kExitMissed));
     }
   }
-  if (conversion.difference.empty() && conversion.scenario.about.empty())
-    missing = convert::missing_troubles(conversion.scenario, *transcript);
-  if (!missing.empty()) {
+  if (conversion.scenario.about.empty())
+    result = convert::best_reproduction(std::move(conversion), *transcript, *journal);
+  const std::vector<std::string>& missing = result.missing;
+  if (result.dropped_faults > 0)
+    conversion.difference =
+        "It has the final state, but lacks " + counted(result.dropped_faults, "fault") + " that fired.";
+  if (!conversion.difference.empty()) {
+    verdict = "does not reproduce the recording. " + conversion.difference;
+  } else if (!missing.empty()) {
     verdict = "reproduces the recording only in part: it has the final state, but lacks " +
               counted(std::ssize(missing), "problem") + " of the diagnosis.";
-    if (exit_code == 0) exit_code = kExitDifference;
   }
-  const std::int64_t dropped = convert::dropped_faults(conversion, *transcript);
-  if (dropped > 0 && conversion.difference.empty() && conversion.scenario.about.empty()) {
-    conversion.difference = "It has the final state, but lacks " + counted(dropped, "fault") + " that fired.";
-    verdict = "does not reproduce the recording. " + conversion.difference;
-    if (exit_code == 0) exit_code = kExitDifference;
-  }
+  if (!conversion.difference.empty() && result.dropped_faults == 0)
+    exit_code = std::max(exit_code, kExitDifference);
+  if (exit_code == 0 && (!conversion.difference.empty() || !missing.empty())) exit_code = kExitDifference;
   conversion.scenario.name = to_path(arguments.out.empty() ? arguments.file : arguments.out).stem().string();
   if (!write_conversion(conversion, missing, arguments.out))
     return fail_conversion(arguments.out.empty() ? "standard output" : arguments.out, "it cannot be written");

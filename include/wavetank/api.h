@@ -275,6 +275,18 @@ struct KafkaShareConsumer {
   }
 };
 
+struct PulsarConnection {
+  // The connection goes to the owner of this topic or partition.
+  std::optional<std::string> topic{};
+  // The connection goes to this broker instead.
+  std::optional<std::int32_t> broker{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("broker", self.broker);
+  }
+};
+
 struct CreateTopicRequest {
   // The name of the topic, or its full Pulsar name.
   std::string name{};
@@ -1147,6 +1159,10 @@ struct AddClientRequest {
   std::optional<PulsarConsumer> pulsar_consumer{};
   // The client is a member of a share group.
   std::optional<KafkaShareConsumer> kafka_share_consumer{};
+  // The client is one connection for `pulsar_request`.
+  std::optional<PulsarConnection> pulsar_connection{};
+  // The client id of a `kafka_admin`, if it is not the name.
+  std::optional<std::string> client_id{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("name", self.name);
@@ -1156,6 +1172,8 @@ struct AddClientRequest {
     visit("pulsar_producer", self.pulsar_producer);
     visit("pulsar_consumer", self.pulsar_consumer);
     visit("kafka_share_consumer", self.kafka_share_consumer);
+    visit("pulsar_connection", self.pulsar_connection);
+    visit("client_id", self.client_id);
   }
 };
 
@@ -1459,6 +1477,28 @@ struct PulsarCommandRequest {
     visit("entry", self.entry);
     visit("publish_time_ms", self.publish_time_ms);
     visit("definition", self.definition);
+  }
+};
+
+struct PulsarRequestRequest {
+  // The name of the simulated client.
+  std::string client{};
+  // The name of the command to send, such as SUBSCRIBE.
+  std::optional<std::string> command{};
+  // The fields of the command, as JSON text or as an object.
+  std::optional<std::string> body{};
+  // The step waits for the next response, the next MESSAGE, or the broker's closing of the producer or
+  // consumer. Without it, the step does not wait. It is one of response, message, close.
+  std::optional<std::string> receive{};
+  // How long to wait for it. The default is 30000.
+  std::optional<std::int64_t> wait_ms{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("client", self.client);
+    visit("command", self.command);
+    visit("body", self.body);
+    visit("receive", self.receive);
+    visit("wait_ms", self.wait_ms);
   }
 };
 
@@ -3011,6 +3051,15 @@ struct RawResponse {
   }
 };
 
+struct RawPulsarResponse {
+  // The name of the received command in `command`, and its fields.
+  Json response{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("response", self.response);
+  }
+};
+
 struct ProgramOutcome {
   // How many operations failed and were repeated.
   std::int32_t failures{};
@@ -3732,6 +3781,10 @@ class Client {
   // Lets a Pulsar client send a command, whose response `judge` checks.
   void pulsar_command(const PulsarCommandRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "pulsar_command", fields);
+  }
+  // Lets a `pulsar_connection` send any Pulsar command once, exactly as written.
+  RawPulsarResponse pulsar_request(const PulsarRequestRequest& fields) const {
+    return detail::call<RawPulsarResponse>(*cluster_, "do", "pulsar_request", fields);
   }
   // Lets a client repeat operations and retry those that fail. A `%` in a value becomes a running number.
   ProgramOutcome run_program(const RunProgramRequest& fields) const {

@@ -184,6 +184,13 @@ export interface KafkaShareConsumer {
   request_timeout_ms?: number;
 }
 
+export interface PulsarConnection {
+  /** The connection goes to the owner of this topic or partition. */
+  topic?: string;
+  /** The connection goes to this broker instead. */
+  broker?: number;
+}
+
 export interface CreateTopicRequest {
   /** The name of the topic, or its full Pulsar name. */
   name: string;
@@ -739,6 +746,10 @@ export interface AddClientRequest {
   pulsar_consumer?: PulsarConsumer;
   /** The client is a member of a share group. */
   kafka_share_consumer?: KafkaShareConsumer;
+  /** The client is one connection for `pulsar_request`. */
+  pulsar_connection?: PulsarConnection;
+  /** The client id of a `kafka_admin`, if it is not the name. */
+  client_id?: string;
 }
 
 export interface GetClientRequest {
@@ -930,6 +941,22 @@ export interface PulsarCommandRequest {
   publish_time_ms?: number;
   /** The Avro schema of a producer's GET_OR_CREATE_SCHEMA. */
   definition?: string;
+}
+
+export interface PulsarRequestRequest {
+  /** The name of the simulated client. */
+  client: string;
+  /** The name of the command to send, such as SUBSCRIBE. */
+  command?: string;
+  /** The fields of the command, as JSON text or as an object. */
+  body?: unknown;
+  /**
+   * The step waits for the next response, the next MESSAGE, or the broker's closing of the producer or
+   * consumer. Without it, the step does not wait. It is one of response, message, close.
+   */
+  receive?: 'response' | 'message' | 'close';
+  /** How long to wait for it. The default is 30000. */
+  wait_ms?: number;
 }
 
 export interface RunProgramRequest {
@@ -2037,6 +2064,11 @@ export interface RawResponse {
   response: unknown;
 }
 
+export interface RawPulsarResponse {
+  /** The name of the received command in `command`, and its fields. */
+  response: unknown;
+}
+
 export interface ProgramOutcome {
   /** How many operations failed and were repeated. */
   failures: number;
@@ -2568,6 +2600,8 @@ export class Api {
   transform(request: TransformRequest): Promise<void>;
   /** Lets a Pulsar client send a command, whose response `judge` checks. */
   pulsarCommand(request: PulsarCommandRequest): Promise<void>;
+  /** Lets a `pulsar_connection` send any Pulsar command once, exactly as written. */
+  pulsarRequest(request: PulsarRequestRequest): Promise<RawPulsarResponse>;
   /** Lets a client repeat operations and retry those that fail. A `%` in a value becomes a running number. */
   runProgram(request: RunProgramRequest): Promise<ProgramOutcome>;
   /** Returns the cluster id, the virtual time and whether the cluster has settled. */

@@ -109,6 +109,7 @@ class Api {
   async request(request = {}) { return this.#call('request', request); }
   async transform(request = {}) { await this.#call('transform', request); }
   async pulsarCommand(request = {}) { await this.#call('pulsar_command', request); }
+  async pulsarRequest(request = {}) { return this.#call('pulsar_request', request); }
   async runProgram(request = {}) { return this.#call('run_program', request); }
   async getStatus() { return this.#call('get_status', {}); }
   async getFinding() { return this.#call('get_finding', {}); }

@@ -17,6 +17,7 @@ constexpr DurationNs kLongestObstacle_ns = 90 * kSecond_ns;
 
 // Whether such a client can do that at all.
 bool can_do(const ActorOptions& client, const Operation& operation) {
+  if (operation.kind == Operation::Kind::pulsar_request) return client.pulsar_connection.has_value();
   if (client.share_consumer) {
     return operation.kind == Operation::Kind::initialise || operation.kind == Operation::Kind::poll ||
            operation.kind == Operation::Kind::leave ||
@@ -104,7 +105,11 @@ Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOpti
   if (options_.consumer) {
     consumer_ = std::make_unique<KafkaConsumer>(process_, surroundings_, *options_.consumer, history_);
   }
-  if (options_.admin) admin_ = std::make_unique<KafkaAdmin>(process_, surroundings_, options_.name);
+  if (options_.admin)
+    admin_ = std::make_unique<KafkaAdmin>(process_, surroundings_,
+                                          options_.admin_client_id.value_or(options_.name));
+  if (options_.pulsar_connection)
+    raw_pulsar_ = std::make_unique<RawPulsarClient>(process_, surroundings_, *options_.pulsar_connection);
   if (options_.pulsar_producer) {
     pulsar_producer_ =
         std::make_unique<PulsarProducer>(process_, surroundings_, *options_.pulsar_producer, history_, self_);
@@ -208,6 +213,14 @@ Task<Result> Actor::recover() {
 
 Task<Outcome> Actor::perform(const Operation& operation) {
   Outcome outcome;
+  if (raw_pulsar_ != nullptr && operation.kind == Operation::Kind::initialise) {
+    outcome.result = co_await raw_pulsar_->connect();
+    co_return outcome;
+  }
+  if (raw_pulsar_ != nullptr && can_do(options_, operation)) {
+    outcome.result = co_await raw_pulsar_->perform(*operation.written_command, outcome.frame);
+    co_return outcome;
+  }
   if (pulsar_ != nullptr && can_do(options_, operation)) co_return co_await perform_with_pulsar(operation);
   if (share_consumer_ != nullptr && can_do(options_, operation))
     co_return co_await share_consumer_->perform(operation);

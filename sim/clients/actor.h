@@ -18,6 +18,7 @@
 #include "sim/clients/kafka_producer.h"
 #include "sim/clients/pulsar_consumer.h"
 #include "sim/clients/pulsar_producer.h"
+#include "sim/clients/raw_pulsar_client.h"
 
 namespace wt::clients {
 
@@ -56,6 +57,7 @@ struct Operation {
     request,
     transform,
     pulsar_command,
+    pulsar_request,
   };
   Kind kind = Kind::send;
   Outgoing batch;           // send; its topic, partition and values also of others that name them
@@ -71,6 +73,7 @@ struct Operation {
   bool keeps_partial = false;  // A poll that fails after it has read records succeeds with those.
   std::size_t batches = 1;     // A send divides its values among so many.
   PulsarCommand command{};
+  std::shared_ptr<const WrittenCommand> written_command{};  // pulsar_request
 };
 
 struct Job {
@@ -86,6 +89,7 @@ struct Outcome {
   std::optional<std::int64_t> entry;  // instead, of a Pulsar producer
   std::vector<Received> records;
   std::string response;       // to a request, as JSON
+  pulsar::Frame frame;        // that a pulsar_request has received
   std::string explanation;    // It says what is wrong with the schema of a Pulsar client that has failed.
   std::int32_t failures = 0;  // of a program: operations that had to be done anew
 };
@@ -99,6 +103,8 @@ struct ActorOptions {
   std::optional<PulsarProducerOptions> pulsar_producer;
   std::optional<PulsarConsumerOptions> pulsar_consumer;
   std::optional<ShareConsumerOptions> share_consumer;
+  std::optional<RawPulsarOptions> pulsar_connection;
+  std::optional<std::string> admin_client_id;  // Without it, the name is the client id.
 
   // The one topic of a Pulsar client; null for others.
   const std::string* topic() const {
@@ -164,6 +170,7 @@ class Actor : public ProcessPart {
   std::unique_ptr<PulsarProducer> pulsar_producer_;
   std::unique_ptr<PulsarConsumer> pulsar_consumer_;
   PulsarClient* pulsar_ = nullptr;  // either of them
+  std::unique_ptr<RawPulsarClient> raw_pulsar_;
 };
 
 }  // namespace wt::clients

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/pulsar/wire/commands_connect.h"
+#include "sim/pulsar/wire/commands_lookup.h"
 
 namespace wt::clients {
 
@@ -43,6 +44,23 @@ Task<Frame> PulsarConnection::open(NodeId to, DurationNs timeout_ns) {
   send(hello);
   told = co_await answer(CommandType::connected, timeout_ns);
   co_return told;
+}
+
+Task<bool> PulsarConnection::open_at_owner(NodeId any, std::string topic,
+                                           std::function<NodeId(const std::string&)> node_at,
+                                           DurationNs timeout_ns) {
+  co_await open(any, timeout_ns);
+  if (peer() == 0) co_return false;
+  pulsar::CommandLookupTopic lookup;
+  lookup.topic = std::move(topic);
+  send(lookup);
+  const Frame frame = co_await answer(CommandType::lookup_response, timeout_ns);
+  const auto found = command_in<pulsar::CommandLookupTopicResponse>(frame);
+  if (!found || found->error) co_return false;
+  const NodeId owner =
+      node_at(found->broker_service_url.value_or(found->broker_service_url_tls.value_or("")));
+  co_await open(owner, timeout_ns);
+  co_return owner != 0 && peer() == owner;
 }
 
 void PulsarConnection::give_up(void* connection, std::uint64_t) {

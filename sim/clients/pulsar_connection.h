@@ -1,7 +1,9 @@
 // One Pulsar connection from inside the simulation: commands out, frames in.
 #pragma once
 
+#include <functional>
 #include <optional>
+#include <string>
 
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/process.h"
@@ -30,6 +32,9 @@ class PulsarConnection {
   // Connects and shakes hands, unless it is connected to that node. The broker's refusal comes as a frame,
   // like its welcome; one without a type says that nobody has answered.
   Task<pulsar::Frame> open(NodeId to, DurationNs timeout_ns);
+  // Asks the broker at `any` for the owner of the topic, and connects to that. `node_at` resolves its URL.
+  Task<bool> open_at_owner(NodeId any, std::string topic, std::function<NodeId(const std::string&)> node_at,
+                           DurationNs timeout_ns);
   // 0: it is closed.
   NodeId peer() const noexcept { return stream_ ? peer_ : 0; }
   void close() { stream_.close(); }

@@ -4,7 +4,6 @@
 
 #include "sim/clients/pulsar_client.h"
 #include "sim/controller/names.h"
-#include "sim/pulsar/wire/commands_lookup.h"
 
 namespace wt::clients {
 
@@ -21,20 +20,9 @@ Task<bool> PulsarTransaction::reach_coordinator() {
   if (connection_.peer() != 0) co_return true;
   next_broker_ = (next_broker_ + 1) % surroundings_.brokers.size();
   const NodeId any = surroundings_.node_of(surroundings_.brokers[next_broker_]);
-  co_await connection_.open(any, operation_timeout_ns_);
-  if (connection_.peer() == 0) co_return false;
-  pulsar::CommandLookupTopic lookup;
-  lookup.topic = controller::partition_name(controller::kPulsarCoordinatorTopic,
-                                            static_cast<std::int32_t>(coordinator_));
-  connection_.send(lookup);
-  const pulsar::Frame frame =
-      co_await connection_.answer(pulsar::CommandType::lookup_response, operation_timeout_ns_);
-  const auto found = command_in<pulsar::CommandLookupTopicResponse>(frame);
-  if (!found || found->error) co_return false;
-  const NodeId owner =
-      surroundings_.node_at(found->broker_service_url.value_or(found->broker_service_url_tls.value_or("")));
-  co_await connection_.open(owner, operation_timeout_ns_);
-  co_return owner != 0 && connection_.peer() == owner;
+  const std::string topic = controller::partition_name(controller::kPulsarCoordinatorTopic,
+                                                       static_cast<std::int32_t>(coordinator_));
+  co_return co_await connection_.open_at_owner(any, topic, surroundings_.node_at, operation_timeout_ns_);
 }
 
 template <class Response, class Command>

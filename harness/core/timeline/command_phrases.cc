@@ -101,6 +101,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"request",
      "sends {api}[ v{version}][ to broker {broker}][ to the leader of {topic}[-{partition}]]"
      "[ to the coordinator of {group}][ to the coordinator of {transaction}][{body}]"},
+    {"pulsar_request", "sends {command}[{body}]"},
+    {"pulsar_request", "waits for a {receive}"},
     {"delete_records", "deletes the records of {topic}[-{partition}][ before offset {offset}]"},
     {"run_program", "runs {operations}[ every {every_ms} ms]"},
     {"registry_request", "send[ {method}] {path} to the registry"},

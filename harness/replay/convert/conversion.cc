@@ -76,10 +76,10 @@ std::string find_difference(const scenario::Scenario& written, const Transcript&
          played.problem;
 }
 
-std::vector<std::string> missing_troubles(const scenario::Scenario& written, const Transcript& transcript) {
+std::vector<Trouble> missing_troubles(const scenario::Scenario& written, const Transcript& transcript) {
   if (transcript.troubles.empty()) return {};
   std::vector<Trouble> own = observe_scenario(written).troubles;
-  std::vector<std::string> missing;
+  std::vector<Trouble> missing;
   for (const Trouble& recorded : transcript.troubles) {
     if (recorded.error == kAdvice) continue;
     // Simulated clients have other names and times, and make other requests.
@@ -89,7 +89,7 @@ std::vector<std::string> missing_troubles(const scenario::Scenario& written, con
               std::ranges::count(one.partitions, recorded.partitions.front()) > 0);
     });
     if (twin == own.end()) {
-      missing.push_back(recorded.text);
+      missing.push_back(recorded);
     } else if (recorded.kind != Trouble::Kind::refused) {
       own.erase(twin);
     }

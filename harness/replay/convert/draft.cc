@@ -16,29 +16,6 @@
 namespace wt::harness::convert {
 namespace {
 
-// Simulated clients have other names and make other requests, so such filters and all counts are left out.
-json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAction action) {
-  json::object call{
-      {"do", "add_rule"}, {"point", rule.point}, {"action", fault_action_name(action)}, {"once", true}};
-  if (!rule.topic.empty()) call["topic"] = rule.topic;
-  if (!rule.group.empty()) call["group"] = rule.group;
-  if (rule.partition) call["partition"] = *rule.partition;
-  if (rule.target_broker >= 0) call["target_broker"] = rule.target_broker;
-  if (const auto api = cluster::commands::api_name_at(rule.point, rule.api_key.value_or(-1)))
-    call[point_speaks(rule.point, FaultProtocol::pulsar) ? "command" : "api"] = *api;
-  const FaultStep* const step = hits <= rule.steps.size() ? &rule.steps[hits - 1] : nullptr;
-  if (const std::int32_t code = step != nullptr ? step->error_code : rule.error_code; code != 0)
-    call["error"] = cluster::commands::error_name_at(rule.point, code).value_or(std::to_string(code));
-  if (const DurationNs delay_ns = step != nullptr ? step->delay_ns : rule.delay_ns; delay_ns > 0)
-    call["delay_us"] = delay_ns / kMicrosecond_ns;
-  return call;
-}
-
-bool is_inside_write(std::uint64_t point_hash) {
-  const auto point = std::ranges::find(kFaultPoints, point_hash, &FaultPoint::hash);
-  return point != kFaultPoints.end() && point->phase == FaultPhase::write;
-}
-
 Records records_of_send(const json::object& call, const std::string& topic) {
   const auto bytes_of = [&call](const std::string& text) {
     std::string bytes;
@@ -69,6 +46,29 @@ std::vector<std::pair<ActionRef, ActionRef>> retries_of_held(std::list<Action>& 
 }
 
 }  // namespace
+
+// Simulated clients have other names and make other requests, so such filters and all counts are left out.
+json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAction action) {
+  json::object call{
+      {"do", "add_rule"}, {"point", rule.point}, {"action", fault_action_name(action)}, {"once", true}};
+  if (!rule.topic.empty()) call["topic"] = rule.topic;
+  if (!rule.group.empty()) call["group"] = rule.group;
+  if (rule.partition) call["partition"] = *rule.partition;
+  if (rule.target_broker >= 0) call["target_broker"] = rule.target_broker;
+  if (const auto api = cluster::commands::api_name_at(rule.point, rule.api_key.value_or(-1)))
+    call[point_speaks(rule.point, FaultProtocol::pulsar) ? "command" : "api"] = *api;
+  const FaultStep* const step = hits <= rule.steps.size() ? &rule.steps[hits - 1] : nullptr;
+  if (const std::int32_t code = step != nullptr ? step->error_code : rule.error_code; code != 0)
+    call["error"] = cluster::commands::error_name_at(rule.point, code).value_or(std::to_string(code));
+  if (const DurationNs delay_ns = step != nullptr ? step->delay_ns : rule.delay_ns; delay_ns > 0)
+    call["delay_us"] = delay_ns / kMicrosecond_ns;
+  return call;
+}
+
+bool is_inside_write(std::uint64_t point_hash) {
+  const auto point = std::ranges::find(kFaultPoints, point_hash, &FaultPoint::hash);
+  return point != kFaultPoints.end() && point->phase == FaultPhase::write;
+}
 
 Records records_in(const json::object& from, const std::string& topic) {
   Records records;
@@ -105,6 +105,11 @@ void Draft::on_restored(const Place& place, std::int64_t end_offset) {
     restored_ends_[{topic->topic_id, place.second}] = end_offset;
 }
 
+void Draft::see_untranslated_refusal(std::string_view api, std::string_view error) {
+  transcript_.has_untranslated_refusal = true;
+  note_untranslated("The error " + std::string(error) + " to " + std::string(api) + " is left out.");
+}
+
 void Draft::see_consumer_schema() {
   if (transcript_.consumer_schemas) return;
   transcript_.consumer_schemas = transcript_.details.size();
@@ -129,6 +134,7 @@ Detail Draft::add_detail(const std::string& subject) {
 }
 
 ActionRef Draft::append(Action action) {
+  action.sequence = next_sequence();
   action.begin_ns = action.end_ns = simulated_.kernel().now();
   return transcript_.actions.insert(transcript_.actions.end(), std::move(action));
 }
@@ -183,10 +189,11 @@ void Draft::add_topics() {
     for (const auto& [key, value] : topic.properties) {
       if (!pulsar::is_internal_property(key) && key != "kafkaTopicUUID") properties[key] = value;
     }
-    append({.call = std::move(call)});
+    append({.call = std::move(call), .is_inferred = true});
   });
   if (!is_unasked) return;
-  for (const std::string& topic : before) append({.call = {{"do", "delete_topic"}, {"name", topic}}});
+  for (const std::string& topic : before)
+    append({.call = {{"do", "delete_topic"}, {"name", topic}}, .is_inferred = true});
 }
 
 void Draft::add_crashes() {
@@ -261,7 +268,7 @@ std::optional<ActionRef> Draft::end_request(ConnectionId connection) {
 // The rule stays as it is, so that the commands that release it have the same effect.
 void Draft::keep_hold(RuleId rule, const std::string& point) {
   const auto added = rules_.find(rule);
-  if (added == rules_.end()) return note("The hold at " + point + " is left out.");
+  if (added == rules_.end()) return note_untranslated("The hold at " + point + " is left out.");
   if (holds_.contains(rule)) return;
   Action& command = *added->second;
   command.needs = holds_[rule] = add_detail("The hold at " + point);
@@ -345,10 +352,9 @@ void Draft::on_call(std::string_view request) {
   const StatusOr<json::object> call = cluster::parse_object(request);
   if (!call.ok() || changes_nothing(*call)) return;
   const std::string word = text_at(*call, "do");
-  if (word == "reset_connection") return note("The command reset_connection is left out.");
+  if (word == "reset_connection") return note_untranslated("The command reset_connection is left out.");
   // A real member has another id in the scenario. Its expiry is added when its group rebalances.
-  if (word == "expire_member" && transcript_.has_real_clients &&
-      !simulated_.clients().all().contains(text_at(*call, "member")))
+  if (word == "expire_member" && transcript_.has_real_clients && !is_simulated(text_at(*call, "member")))
     return;
   commands_.insert(word);
   Action action{.call = *call};
@@ -413,8 +419,9 @@ void Draft::settle_sends() {
     if (send.kind != Action::Kind::send || send.has_effect || !send.error.empty()) continue;
     const auto left = unclaimed.find(send.records.front().content());
     if (left == unclaimed.end())
-      note("A send to " + send.records.front().place.first +
-           " is left out, because it was never acknowledged and its records cannot be read at the end.");
+      note_untranslated(
+          "A send to " + send.records.front().place.first +
+          " is left out, because it was never acknowledged and its records cannot be read at the end.");
     send.has_effect = left != unclaimed.end() && left->second > 0;
     if (send.has_effect) claim(send);
   }

@@ -22,7 +22,13 @@ class Draft {
   bool is_open(ConnectionId connection) { return simulated_.streams().exists(connection); }
   // Simulated clients are known by their commands, so their requests are ignored.
   bool is_real(ConnectionId connection);
+  bool is_simulated(const std::string& client) { return simulated_.clients().all().contains(client); }
   void note(const std::string& sentence) { transcript_.notes.insert(sentence); }
+  void note_untranslated(const std::string& sentence) { transcript_.untranslated.insert(sentence); }
+  // A request has been refused for good, and no action stands for it.
+  void see_untranslated_refusal(std::string_view api, std::string_view error);
+  void see_lookup_by_time() { transcript_.has_lookup_by_time = true; }
+  std::uint64_t next_sequence() { return ++sequence_; }
   void see_http_client() { has_http_clients_ = true; }
   void see_consumer_schema();
   bool has_restarted() const { return !restored_ends_.empty(); }
@@ -81,6 +87,7 @@ class Draft {
 
   SimulatedCluster& simulated_;
   Transcript& transcript_;
+  std::uint64_t sequence_ = 0;
   std::map<ConnectionId, bool> is_real_;
   std::map<std::size_t, std::set<ConnectionId>> connections_;
   std::vector<Open> open_;
@@ -104,6 +111,10 @@ class Draft {
 
 std::unique_ptr<kafka::RequestWatcher> watch_kafka_clients(Draft& draft);
 std::unique_ptr<pulsar::CommandWatcher> watch_pulsar_clients(Draft& draft);
+
+// Returns the command for a rule that does once what `rule` did at its hit number `hits`.
+json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAction action);
+bool is_inside_write(std::uint64_t point_hash);
 
 // Reads the list `records` of a command or a response.
 Records records_in(const json::object& from, const std::string& topic);

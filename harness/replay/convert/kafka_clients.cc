@@ -13,6 +13,7 @@
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/fetch.h"
+#include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
@@ -66,6 +67,29 @@ bool has_produce_that_adds(const controller::MetadataImage& image) {
   return level != image.features().end() && level->second >= 2;
 }
 
+// Clients go on after the other errors, and simulated ones meet those of a rebalance in their own way.
+bool ends_work(ErrorCode code) {
+  constexpr std::array kRoutine = {ErrorCode::kNone,
+                                   ErrorCode::kMemberIdRequired,
+                                   ErrorCode::kRebalanceInProgress,
+                                   ErrorCode::kUnknownMemberId,
+                                   ErrorCode::kIllegalGeneration,
+                                   ErrorCode::kFencedMemberEpoch,
+                                   ErrorCode::kFencedInstanceId,
+                                   ErrorCode::kUnsupportedVersion,
+                                   ErrorCode::kTopicAlreadyExists};
+  return !clients::worth_a_retry(code) && std::ranges::count(kRoutine, code) == 0;
+}
+
+bool asks_by_time(const kafka::ListOffsetsRequest& lookup) {
+  constexpr std::int64_t kMaxTimestamp = -3;
+  return std::ranges::any_of(lookup.topics, [](const auto& topic) {
+    return std::ranges::any_of(topic.partitions, [](const auto& one) {
+      return one.timestamp >= 0 || one.timestamp == kMaxTimestamp;
+    });
+  });
+}
+
 class KafkaClients final : public kafka::RequestWatcher {
  public:
   explicit KafkaClients(Draft& draft) : draft_(draft), survivors_(draft) {}
@@ -108,6 +132,8 @@ class KafkaClients final : public kafka::RequestWatcher {
       begin_acknowledgements(seen, *share);
     } else if (const auto* acknowledge = body.get<kafka::ShareAcknowledgeRequest>()) {
       begin_acknowledgements(seen, *acknowledge);
+    } else if (const auto* lookup = body.get<kafka::ListOffsetsRequest>()) {
+      if (asks_by_time(*lookup)) draft_.see_lookup_by_time();
     } else {
       follow_membership(seen, body);
       repeat_administration(seen, body);
@@ -122,6 +148,9 @@ class KafkaClients final : public kafka::RequestWatcher {
   void on_answer(const SeenRequest& seen, const schema::AnyMessage& body) override {
     if (!requests_.contains(seen.connection)) return;
     settle(seen, body);  // A rule may have responded in the broker's place.
+    const ErrorCode code = kafka::first_error(body.table(), body.object());
+    if (!requests_[seen.connection].is_translated && ends_work(code))
+      draft_.see_untranslated_refusal(kafka::find_api(seen.api_key)->name, kafka::error_name(code));
     if (const auto* fetch = body.get<kafka::FetchResponse>()) {
       for (const auto& topic : fetch->responses) {
         for (const auto& data : topic.partitions)
@@ -148,6 +177,7 @@ class KafkaClients final : public kafka::RequestWatcher {
     std::optional<std::size_t> consumer;
     std::optional<Action> prepared;  // The client does this next, unless the request finds it fenced.
     bool reads_committed = false;
+    bool is_translated = false;  // An action stands for it.
   };
 
   std::string name_of(const std::string& name, const Uuid& id) {
@@ -157,6 +187,7 @@ class KafkaClients final : public kafka::RequestWatcher {
   }
   ActionRef begin(const SeenRequest& seen, Action action) {
     const auto begun = draft_.begin(std::move(action), seen.connection);
+    requests_[seen.connection].is_translated = true;
     requests_[seen.connection].actions.emplace(begun->place, begun);
     return begun;
   }
@@ -185,7 +216,8 @@ class KafkaClients final : public kafka::RequestWatcher {
   }
   void settle(const SeenRequest& seen, const schema::AnyMessage& body) {
     if (std::optional<Action> prepared = std::exchange(requests_[seen.connection].prepared, std::nullopt)) {
-      add_fencing(*std::move(prepared), kafka::first_error(body.table(), body.object()));
+      requests_[seen.connection].is_translated =
+          add_fencing(*std::move(prepared), kafka::first_error(body.table(), body.object()));
     } else if (const auto* produce = body.get<kafka::ProduceResponse>()) {
       for (const auto& topic : produce->responses) {
         for (const auto& one : topic.partition_responses)
@@ -214,7 +246,8 @@ class KafkaClients final : public kafka::RequestWatcher {
     }
   }
 
-  void add_fencing(Action action, ErrorCode code) {
+  // Returns whether a simulated client meets that error too.
+  bool add_fencing(Action action, ErrorCode code) {
     if (code == ErrorCode::kProducerFenced || code == ErrorCode::kInvalidProducerEpoch) {
       // A simulated producer lets its Produce or TxnOffsetCommit add the partition, if the cluster has that
       // protocol.
@@ -222,11 +255,12 @@ class KafkaClients final : public kafka::RequestWatcher {
           draft_.cluster().image() != nullptr && has_produce_that_adds(*draft_.cluster().image());
       code = adds_itself ? ErrorCode::kInvalidProducerEpoch : ErrorCode::kProducerFenced;
     } else if (code != ErrorCode::kFencedInstanceId) {
-      return;
+      return false;
     }
-    if (action.kind == Action::Kind::send_offset && action.place.first.empty()) return;
+    if (action.kind == Action::Kind::send_offset && action.place.first.empty()) return false;
     if (fenced_.insert(*action.client).second)
       draft_.add_refused(std::move(action), std::string(kafka::error_name(code)));
+    return true;
   }
 
   // --- producers ---
@@ -274,7 +308,7 @@ class KafkaClients final : public kafka::RequestWatcher {
   void begin_sends(const SeenRequest& seen, const kafka::ProduceRequest& produce) {
     Client plain{seen.client_id, "kafka_producer", {{"idempotent", false}}};
     if (produce.acks >= 0) plain.options["acks"] = "leader";
-    if (produce.acks == 0) draft_.note("Producers with acks=0 wait for the leader.");
+    if (produce.acks == 0) draft_.note_untranslated("Producers with acks=0 wait for the leader.");
     for (const auto& topic : produce.topic_data) {
       for (const auto& data : topic.partition_data) {
         const Place place(name_of(topic.name, topic.topic_id), data.index);
@@ -491,7 +525,8 @@ class KafkaClients final : public kafka::RequestWatcher {
     }
     // The draft learns of topics from the metadata.
     for (const char* verb : {"Alter", "Create", "Delete", "Write", "Streams", "Unregister"}) {
-      if (api.starts_with(verb) && !api.ends_with("Topics")) draft_.note(api + " requests are left out.");
+      if (api.starts_with(verb) && !api.ends_with("Topics"))
+        draft_.note_untranslated(api + " requests are left out.");
     }
   }
 

@@ -107,6 +107,7 @@ void expand_loads(std::list<Action>& actions, std::int64_t brokers) {
       std::list<Action> commands = LoadExpander(*at, topics, brokers).expand();
       // The topics are unknown after a load that stays.
       if (commands.empty() || at->is_background) return;
+      for (Action& command : commands) command.sequence = at->sequence;
       actions.splice(std::next(at), commands);
       at = actions.erase(at);
     }

@@ -6,6 +6,7 @@
 
 #include "harness/replay/convert/draft.h"
 #include "sim/clients/pulsar_messages.h"
+#include "sim/cluster/pulsar_json.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/pulsar/handlers/command_fields.h"
@@ -79,7 +80,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     } else if (const auto end = command_in<pulsar::CommandEndTxn>(frame)) {
       begin_end(connection, *end);
     } else if (type == CommandType::seek || type == CommandType::unsubscribe) {
-      draft_.note(std::string(pulsar::find_command(frame.type)->name) + " commands are left out.");
+      draft_.note_untranslated(std::string(pulsar::find_command(frame.type)->name) +
+                               " commands are left out.");
     } else if (const auto closed = unlink(connection, frame)) {
       draft_.leave(*closed);
     }
@@ -95,7 +97,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
       start(connection, success->request_id, consumers_);
     } else if (const auto error = command_in<pulsar::CommandError>(*frame)) {
       if (const auto asked = openings_.extract({connection, error->request_id}))
-        refuse_start(asked.mapped(), error->error);
+        return refuse_start(asked.mapped(), error->error);
+      see_refusal(*frame);
     } else if (const auto schema = command_in<pulsar::CommandGetOrCreateSchemaResponse>(*frame)) {
       add_schema(connection, *schema);
     } else if (const auto receipt = command_in<pulsar::CommandSendReceipt>(*frame)) {
@@ -113,6 +116,7 @@ class PulsarClients final : public pulsar::CommandWatcher {
                      : draft_.confirm(end.mapped());
     } else {
       unlink(connection, *frame);
+      see_refusal(*frame);
     }
   }
 
@@ -132,6 +136,14 @@ class PulsarClients final : public pulsar::CommandWatcher {
         topic_epoch{};  // That of an exclusive producer that has been attached before.
   };
 
+  void see_refusal(const pulsar::Frame& frame) {
+    if (!pulsar::is_response(static_cast<CommandType>(frame.type))) return;
+    const std::string error = text_at(cluster::frame_to_json(frame), "error");
+    // Clients ask whether a topic or a schema exists, and retry while a topic moves.
+    if (!error.empty() && error != "ServiceNotReady" && !error.ends_with("NotFound"))
+      draft_.see_untranslated_refusal("a Pulsar command", error);
+  }
+
   // Returns them by their index in the batch.
   std::map<std::size_t, Record> messages_in(const pulsar::Frame& frame, const Place& place) {
     const auto message = pulsar::parse_message(frame.message);
@@ -139,9 +151,10 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const auto entry = formats::read_pulsar_payload(message->entry);
     if (!entry.ok() || formats::pulsar_fault(entry->metadata)) return {};
     const formats::MessageMetadata& metadata = entry->metadata;
-    if (metadata.deliver_at_time) draft_.note("Delayed Pulsar messages are sent without their delay.");
+    if (metadata.deliver_at_time)
+      draft_.note_untranslated("Delayed Pulsar messages are sent without their delay.");
     if (metadata.chunk_id || !metadata.encryption_keys.empty()) {
-      draft_.note("Chunked and encrypted Pulsar messages are left out.");
+      draft_.note_untranslated("Chunked and encrypted Pulsar messages are left out.");
       return {};
     }
     std::map<std::size_t, Record> records;
@@ -155,7 +168,7 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const std::string_view type = pulsar::schema_type_name(schema.type);
     const std::string_view definition = schema.schema_data.text();
     if (type.empty() || schema.type == pulsar::SchemaType::key_value || !is_utf8(definition))
-      return draft_.note(
+      return draft_.note_untranslated(
           "A Pulsar client whose schema is KEY_VALUE or not text sends and receives the same bytes without "
           "it.");
     json::object& fields = client.options["schema"].emplace_object();
@@ -174,7 +187,7 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const auto asked = openings_.extract({connection, response.request_id});
     if (!asked) return;
     if (response.error) return refuse_start(asked.mapped(), *response.error);
-    draft_.note("Each Pulsar message is sent with the schema of its producer.");
+    draft_.note_untranslated("Each Pulsar message is sent with the schema of its producer.");
     const std::size_t client = draft_.add_client(asked.mapped().client);
     draft_.add({.kind = Action::Kind::start, .client = client});
     draft_.add({.kind = Action::Kind::leave, .client = client});
@@ -201,7 +214,7 @@ class PulsarClients final : public pulsar::CommandWatcher {
   // Most consumers have random names, so they are named after their subscription.
   void ask_to_consume(const CommandSubject& subject, const pulsar::CommandSubscribe& command) {
     constexpr std::array<const char*, 4> kTypes = {"Exclusive", "Shared", "Failover", "Key_Shared"};
-    if (!command.durable) return draft_.note("Pulsar readers are left out.");
+    if (!command.durable) return draft_.note_untranslated("Pulsar readers are left out.");
     Client client{command.subscription, "pulsar_consumer", {{"subscription", command.subscription}}};
     const auto type = static_cast<std::size_t>(command.sub_type);
     if (type > 0 && type < kTypes.size()) client.options["type"] = kTypes[type];
@@ -243,7 +256,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const std::string name = pulsar::server_error_name(error);
     const std::string identity = json::serialize(opening.client.options) + opening.client.name;
     if (!ends_start(error))
-      return draft_.note("The error " + name + " at the start of " + opening.client.name + " is left out.");
+      return draft_.note_untranslated("The error " + name + " at the start of " + opening.client.name +
+                                      " is left out.");
     // Clients ask again and again, and for each partition.
     if (!refused_.insert(identity + name).second) return;
     const auto known = latest_.find(identity);
@@ -279,7 +293,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     draft_.client(client).options["transaction_timeout_ms"] = transaction_timeout_ms_;
     participants_[id].insert(client);
     if (participants_[id].size() > 1)
-      draft_.note("A Pulsar transaction of several producers and consumers becomes one for each of them.");
+      draft_.note_untranslated(
+          "A Pulsar transaction of several producers and consumers becomes one for each of them.");
     return id;
   }
   void begin_end(ConnectionId connection, const pulsar::CommandEndTxn& command) {

@@ -1,10 +1,10 @@
 // Writes the actions of a transcript as steps, and its final state as expectations.
-#include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
 
 #include <algorithm>
 
 #include "harness/replay/convert/conversion.h"
+#include "harness/replay/convert/names.h"
 #include "harness/replay/convert/schema_fit.h"
 #include "harness/replay/scenario/schema.h"
 #include "sim/formats/text/utf8.h"
@@ -16,7 +16,6 @@ using scenario::Step;
 
 constexpr std::int64_t kRebalance_ms = 120'000;  // It outlasts the session of a dead member.
 constexpr std::int64_t kFinalState_ms = 10'000;
-constexpr std::size_t kLongestClientName = 40;
 
 void put_bytes(json::object& to, const std::string& name, const std::optional<std::string>& bytes) {
   if (!bytes) return;
@@ -68,6 +67,7 @@ class StepWriter {
  public:
   StepWriter(const Transcript& transcript, const std::set<Detail>& left_out, Timing timing)
       : transcript_(transcript), timing_(timing), out_{.notes = transcript.notes, .left_out = left_out} {
+    out_.notes.insert(transcript.untranslated.begin(), transcript.untranslated.end());
     out_.scenario.cluster = transcript.cluster;
     for (const Action& action : transcript.actions) {
       if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit)
@@ -194,21 +194,18 @@ class StepWriter {
   }
 
   std::string new_name(const Client& client) {
-    std::string stem = client.name.substr(0, kLongestClientName);
-    std::erase_if(stem, [](char letter) { return !absl::ascii_isgraph(static_cast<unsigned char>(letter)); });
+    std::string stem = name_stem(client.name);
     // One client id often stands for a producer and a consumer.
     const auto is_namesake = [&client](const Client& other) {
       return other.name == client.name && other.kind != client.kind;
     };
     const std::string role = client.kind.substr(client.kind.rfind('_') + 1);
-    if (stem.empty() || stem == "rdkafka") {
+    if (stem.empty()) {
       stem = role;
     } else if (std::ranges::any_of(transcript_.clients, is_namesake)) {
       stem += "-" + role;
     }
-    std::string name = stem;
-    for (int number = 2; !names_.insert(name).second; ++number) name = stem + "-" + std::to_string(number);
-    return name;
+    return unique_name(stem, names_);
   }
   // Starts or resumes the client, and begins the transaction of the action.
   Actor& actor_for(const Action& action) {
@@ -237,6 +234,9 @@ class StepWriter {
     switch (action.kind) {
       case Action::Kind::command:
         return write_command(action);
+      case Action::Kind::step:
+        steps().emplace_back(*action.step).call = action.call;
+        return;
       case Action::Kind::hit:
         if (!has(kOriginalRules)) rules_.insert(add(action.call).name);
         return;

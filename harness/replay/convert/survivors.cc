@@ -77,7 +77,8 @@ void Survivors::see_member(const std::string& group, const std::string& member_i
   const cluster::GroupView present = draft_.cluster().group(group).value_or(cluster::GroupView());
   for (const kafka::MemberView& one : present.members) {
     if (restored->second.contains(one.member_id))
-      draft_.add({.call = {{"do", "expire_member"}, {"group", group}, {"member", one.member_id}}});
+      draft_.add({.call = {{"do", "expire_member"}, {"group", group}, {"member", one.member_id}},
+                  .is_inferred = true});
   }
   members_.erase(restored);
 }

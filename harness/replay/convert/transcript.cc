@@ -2,6 +2,7 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
+#include <absl/strings/numbers.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 #include "harness/replay/convert/draft.h"
 #include "harness/replay/convert/http_clients.h"
 #include "harness/replay/convert/run_troubles.h"
+#include "harness/replay/convert/wire_tap.h"
 #include "harness/replay/scenario/scenario.h"
 #include "harness/replay/scenario/schema.h"
 #include "sim/cluster/option_table.h"
@@ -23,12 +25,14 @@ namespace {
 
 class DraftObserver final : public TraceObserver {
  public:
-  DraftObserver(Draft& draft, HttpClients& http_clients) : draft_(draft), http_clients_(http_clients) {}
+  DraftObserver(Draft& draft, HttpClients& http_clients, WireTap* tap)
+      : draft_(draft), http_clients_(http_clients), tap_(tap) {}
   void on_text(std::uint64_t /*hash*/, std::string_view text) override { last_text_ = text; }
   void on_record(const TraceRecord& record) override {
     draft_.collect_responses(last_ns_);
     last_ns_ = record.time_ns;
     http_clients_.on_record(record);
+    if (tap_ != nullptr) tap_->on_record(record);
     if (record.label->hash == ("load.restored"_label).hash())
       draft_.on_restored({last_text_, static_cast<std::int32_t>(record.b)},
                          static_cast<std::int64_t>(record.c));
@@ -39,6 +43,7 @@ class DraftObserver final : public TraceObserver {
  private:
   Draft& draft_;
   HttpClients& http_clients_;
+  WireTap* tap_;
   TimeNs last_ns_ = 0;
   std::string last_text_;
 };
@@ -139,7 +144,26 @@ void read_final_topic(SimulatedCluster& simulated, const std::string& topic, Tra
   }
 }
 
+// Records and offsets do not show a held LSO or a missing leader.
+void read_troubled_partitions(cluster::Cluster& cluster, Transcript& out) {
+  for (const Trouble& trouble : out.troubles) {
+    for (const std::string& name : trouble.partitions) {
+      const std::size_t dash = name.rfind('-');
+      Place place(name.substr(0, dash), 0);
+      if (dash == std::string::npos || !absl::SimpleAtoi(name.substr(dash + 1), &place.second)) continue;
+      const auto view = cluster.partition(place.first, place.second);
+      if (!view || controller::is_internal_topic(place.first)) continue;
+      if (trouble.kind == Trouble::Kind::leader && view->leader < 0) {
+        out.troubled_partitions[place] = {{"leader", view->leader}};
+      } else if (trouble.kind == Trouble::Kind::lso && view->lso < view->hw) {
+        out.troubled_partitions[place] = {{"hw", view->hw}, {"lso", view->lso}};
+      }
+    }
+  }
+}
+
 void read_final_state(SimulatedCluster& simulated, Transcript& out) {
+  read_troubled_partitions(simulated.cluster(), out);
   for (const std::string& group : simulated.cluster().groups()) {
     const json::object state = cluster::parse_answer(
         simulated.query(json::serialize(json::object{{"get", "group"}, {"group", group}})));
@@ -176,30 +200,38 @@ void note_silent_consumers(Transcript& out) {
              out.clients[*action.client].kind == "kafka_consumer" &&
              std::ranges::count(topics, action.place.first) > 0;
     });
-    out.notes.insert(
+    out.untranslated.insert(
         "A consumer with the client id " + client.name + " in the group " + text_at(client.options, "group") +
         (is_in_doubt ? " is left out, because its fetches cannot be told apart from others with that id."
                      : " received nothing, and is left out."));
   }
 }
 
-ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const JournalReader& journal) {
+ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const JournalReader& journal,
+                         Wire* wire) {
   const auto kafka_watcher = watch_kafka_clients(draft);
   const auto pulsar_watcher = watch_pulsar_clients(draft);
   HttpClients http_clients(draft, simulated);
-  DraftObserver observer(draft, http_clients);
-  simulated.cluster().controls().watcher = kafka_watcher.get();
-  simulated.cluster().pulsar_watcher() = pulsar_watcher.get();
-  simulated.on_execute([&draft](std::string_view request) { draft.on_call(request); });
+  const auto tap =
+      wire == nullptr ? nullptr : std::make_unique<WireTap>(draft, *wire, *kafka_watcher, *pulsar_watcher);
+  DraftObserver observer(draft, http_clients, tap.get());
+  simulated.cluster().controls().watcher = tap ? tap.get() : kafka_watcher.get();
+  simulated.cluster().pulsar_watcher() = tap ? tap.get() : pulsar_watcher.get();
+  simulated.on_execute([&](std::string_view request) {
+    if (tap) tap->on_call(request);
+    draft.on_call(request);
+  });
   simulated.on_executed([&draft](std::string_view response) { draft.on_response(response); });
   ReplayOptions watching;
   watching.trace = &observer;
   watching.on_input = [&](const Entry& input) {
     draft.catch_up();
     http_clients.on_input(input);
+    if (tap) tap->on_input(input);
   };
   ReplayResult result = replay_on(simulated, journal, watching);
   draft.catch_up();
+  if (tap) tap->finish();
   simulated.cluster().controls().watcher = nullptr;
   simulated.cluster().pulsar_watcher() = nullptr;
   simulated.on_execute(nullptr);
@@ -209,7 +241,7 @@ ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const Journa
 
 }  // namespace
 
-StatusOr<Transcript> transcribe(const JournalReader& journal) {
+StatusOr<Transcript> transcribe(const JournalReader& journal, Wire* wire) {
   const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
   if (!options.ok()) return options.status();
   Transcript out;
@@ -221,7 +253,7 @@ StatusOr<Transcript> transcribe(const JournalReader& journal) {
   SimulatedCluster simulated(*options);
   Draft draft(simulated, out);
   RunTroubles troubles(simulated.cluster());
-  const ReplayResult result = replay_into(draft, simulated, journal);
+  const ReplayResult result = replay_into(draft, simulated, journal, wire);
   out.troubles = troubles.finish();
   for (const Trouble& trouble : out.troubles) {
     if (trouble.error == kAdvice)
@@ -234,6 +266,7 @@ StatusOr<Transcript> transcribe(const JournalReader& journal) {
                      " made the recording. The scenario follows its replay, in which " +
                      to_text(result.responses) + ".");
   }
+  out.begin_ns = simulated.kernel().epoch();
   out.end_ns = simulated.kernel().now();
   if (simulated.kernel().finding()) {
     out.violation = simulated.kernel().finding()->check;

@@ -3,6 +3,7 @@
 
 #include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -12,6 +13,7 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/reader.h"
 #include "harness/core/timeline/trouble.h"
+#include "harness/replay/scenario/scenario.h"
 #include "sim/clients/record_headers.h"
 #include "sim/faults/rules.h"
 
@@ -71,6 +73,7 @@ struct Action {
     expire,
     leave,
     disconnect,
+    step,  // `call` and `step` are written as they are.
   };
   Kind kind = Kind::command;
   std::optional<std::size_t> client{};
@@ -88,6 +91,9 @@ struct Action {
   bool adds_hold = false;           // It adds a rule that holds a step of the cluster.
   std::optional<Detail> needs{};
   std::optional<Detail> unless{};  // That detail brings this action about by itself.
+  bool is_inferred = false;        // It was no command, but stands for the effect of real clients' requests.
+  std::shared_ptr<scenario::Step> step{};
+  std::uint64_t sequence = 0;  // It orders the actions among the events of the wire.
   TimeNs begin_ns = 0;
   TimeNs end_ns = 0;
 };
@@ -106,11 +112,15 @@ struct Transcript {
   std::vector<Action> last_disconnections;  // Those at the very end, which `actions` lacks.
   std::vector<std::string> details;         // Each sentence says what a scenario without that detail lacks.
   std::set<std::string> notes;              // Each sentence names something that no scenario can express.
+  std::set<std::string> untranslated;       // Each names something that only raw steps can express.
   FiredFaults faults;                       // Those that need a rule, because no step expresses them.
   std::optional<Detail> consumer_schemas;
   bool has_real_clients = false;
-  std::string problem;  // It says why the recording is partial.
+  bool has_untranslated_refusal = false;
+  bool has_lookup_by_time = false;  // The timestamps of records have decided a response.
+  std::string problem;              // It says why the recording is partial.
 
+  TimeNs begin_ns = 0;
   TimeNs end_ns = 0;
   std::string violation;                // The invariant that has ended the run.
   std::vector<Trouble> troubles;        // the diagnosis, which has every fatal error
@@ -118,9 +128,12 @@ struct Transcript {
   Records stored;                       // It also has those of open and aborted transactions.
   std::map<std::string, std::map<Place, std::int64_t>> offsets;          // By group.
   std::map<std::pair<std::string, std::string>, std::int64_t> backlogs;  // By topic and subscription.
+  std::map<Place, json::object> troubled_partitions;  // The fields of their states that show the troubles.
 };
 
-// Replays the recording.
-StatusOr<Transcript> transcribe(const JournalReader& journal);
+struct Wire;
+
+// Replays the recording. `wire` gets the requests of real clients, unless it is null.
+StatusOr<Transcript> transcribe(const JournalReader& journal, Wire* wire = nullptr);
 
 }  // namespace wt::harness::convert

@@ -20,6 +20,7 @@
 #include "harness/core/timeline/timeline.h"
 #include "harness/host/system/file_sink.h"
 #include "harness/replay/scenario/expect.h"
+#include "harness/replay/scenario/saved_values.h"
 #include "sim/cluster/recovery.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/topic_names.h"
@@ -302,6 +303,7 @@ class Player {
 
   // The name of the step that armed a rule gives way to the rule's number.
   bool resolve(const Step& step, object& call) {
+    saved_.fill(call);
     auto* const rule = call.if_contains("rule");
     if (rule == nullptr || !rule->is_string()) return true;
     Armed* const found = find_last(rules_, cluster::view(rule->get_string()));
@@ -402,7 +404,7 @@ class Player {
   void listen() {
     for (Background& work : background_) {
       look_for_answer(work);
-      if (work.answer && work.step->expect && !std::exchange(work.judged, true))
+      if (work.answer && (work.step->expect || !work.step->save.empty()) && !std::exchange(work.judged, true))
         expect(*work.step, work.line, *work.answer);
     }
   }
@@ -429,7 +431,8 @@ class Player {
   void look(const Step& step) {
     object call = step.call;
     if (!resolve(step, call)) return;
-    const object expected = step.expect.value_or(object());
+    object expected = step.expect.value_or(object());
+    saved_.fill(expected);
     object answer;
     const auto fits = [&] {
       answer = cluster::parse_answer(stage_.query(call));
@@ -473,7 +476,11 @@ class Player {
   void expect(const Step& step, std::uint64_t line, const object& answer) {
     if (cluster_.kernel().finding()) return;
     if (timeline_) timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
-    const std::string problem = difference(answer, step.expect.value_or(object()));
+    const std::string unsaved = saved_.take(step, answer);
+    object expected = step.expect.value_or(object());
+    saved_.fill(expected);
+    std::string problem = difference(answer, expected);
+    if (problem.empty()) problem = unsaved;
     if (problem.empty()) return check_http_status(step, answer);
     if (is_reset_of_lost_transaction(step, answer)) {
       played_.gaps.insert(Gap::failed_reset);
@@ -518,6 +525,7 @@ class Player {
   std::ptrdiff_t disrupted_end_ = 0;  // The steps before this position may fail.
   bool is_derailed_ = false;          // One of them has.
   Played played_;
+  SavedValues saved_;
   std::vector<Armed> rules_;
   std::vector<RuleId> holding_rules_;  // They hold an operation in one partition.
   std::vector<Background> background_;
@@ -531,7 +539,8 @@ cluster::ClusterOptions simulated_options(const Scenario& scenario) {
     const bool loads = step.word() == "load";  // A file can hold schemas and subscriptions.
     const bool administers = step.word() == "pulsar_admin_request";
     options.pulsar = options.pulsar || ((loads || administers) && !options.replicated) ||
-                     step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+                     step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer") ||
+                     step.call.contains("pulsar_connection");
     // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
     options.registry = options.registry || loads || step.word().find("registry") != std::string::npos ||
                        text_at(step.call, "path").starts_with("/kafka") || has_rule_for_registry(step) ||

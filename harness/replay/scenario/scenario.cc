@@ -2,6 +2,7 @@
 
 #include "harness/core/simulation/rule_request.h"
 #include "harness/host/session/session_json.h"
+#include "harness/replay/scenario/saved_values.h"
 #include "harness/replay/scenario/schema.h"
 #include "harness/replay/scenario/syntax_errors.h"
 #include "sim/clients/actor.h"
@@ -25,7 +26,7 @@ void add_text(std::string& out, const char* key, const std::string& value) {
 }
 
 // The schema cannot tell what is wrong with JSON in a text; empty: nothing.
-std::string wrong_json(const Step& step) {
+std::string wrong_json(const Step& step, bool has_names) {
   const cluster::json::value* const response = step.expect ? step.expect->if_contains("response") : nullptr;
   if (response != nullptr && step.expect->contains("error")) return "With an error there is no response.";
   boost::system::error_code error;
@@ -34,12 +35,13 @@ std::string wrong_json(const Step& step) {
   if (response != nullptr && step.word() == "request" && !parsed.is_object())
     return "The response that is expected is no JSON object.";
   if (error) return "The expected response is not JSON: " + error.message() + ".";
-  if (step.word() != "request") return "";
+  if (step.word() != "request" && step.word() != "pulsar_request") return "";
+  if (has_names && !names_in(step.call).empty()) return "";  // Their values come when the step runs.
   object fields = step.call;
   fields.erase("do");
   fields.emplace("client", "");  // The client is looked up when the step runs.
   clients::Operation unused;
-  const auto* const command = cluster::commands::find(cluster::commands::Command::Kind::change, "request");
+  const auto* const command = cluster::commands::find(cluster::commands::Command::Kind::change, step.word());
   return std::string(message_of(command->read_operation(fields, nullptr, unused)));
 }
 
@@ -74,6 +76,7 @@ std::string useless(const Step& step) {
       word == "judge" && step.expect && step.expect->size() == 1 && step.expect->contains("error");
   if (step.expect && !answers && !names_finding)
     return "'" + word + "' has no result, so it cannot have an 'expect'.";
+  if (!step.save.empty() && !answers) return "'" + word + "' has no result, so it cannot have a 'save'.";
   if (step.background && (!answers || step.looks()))
     return "Only what changes something goes on in the background, and '" + word + "' does not.";
   if (step.may_disrupt && word != "add_rule") return "Only 'add_rule' can have 'may_disrupt'.";
@@ -116,6 +119,7 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
     return at_line(file->cluster_line, "cluster: " + std::string(message_of(options.status())));
   out.options = *options;
   const std::vector<std::vector<std::string>> empty_lists = expected_empty_lists(text);
+  std::set<std::string> saved;
   for (std::size_t i = 0; i < file->lines.size(); ++i) {
     const auto& one = read.GetRepeatedMessage(message, type.FindFieldByName("step"), static_cast<int>(i));
     const object own = plain_fields(one);
@@ -130,12 +134,19 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
     if (own.contains("within_ms")) step.within_ms = fields.number("within_ms", 0, 0);
     if (const object* expect = fields.object("expect")) step.expect = *expect;
     for (const std::string& name : empty_lists.at(i)) expect_empty(name, *step.expect);
+    if (const object* pointers = fields.object("save")) {
+      for (const auto& entry : *pointers)
+        step.save.emplace(cluster::key_of(entry), cluster::view(entry.value().as_string()));
+    }
     if (!fields.ok()) return at_line(step.line, fields.error());
+    if (const std::string problem = declare_names(step, saved); !problem.empty())
+      return at_line(step.line, problem);
     if (step.call.empty()) return at_line(step.line, "The step does nothing.");
     if (step.call.size() > 1 && step.call.contains("do") && step.call.contains("get"))
       return at_line(step.line, "A step either does something or looks at something.");
     if (const std::string problem = useless(step); !problem.empty()) return at_line(step.line, problem);
-    if (const std::string problem = wrong_json(step); !problem.empty()) return at_line(step.line, problem);
+    if (const std::string problem = wrong_json(step, !saved.empty()); !problem.empty())
+      return at_line(step.line, problem);
     if (const std::string problem = misspelt_rule(step); !problem.empty()) return at_line(step.line, problem);
     if (step.background && step.name.empty())
       return at_line(step.line, "What goes on in the background needs a name.");
@@ -152,6 +163,8 @@ std::string to_text(const Step& step) {
   if (step.may_disrupt) out += " may_disrupt: true";
   out += " " + to_text(step.call, *message_type("Step"));
   if (step.expect) out += " expect { " + to_text(*step.expect, *message_type("Expect")) + " }";
+  for (const auto& [name, pointer] : step.save)
+    out += " save { key: " + in_quotes(name) + " value: " + in_quotes(pointer) + " }";
   return out + " }";
 }
 

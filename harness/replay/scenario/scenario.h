@@ -1,6 +1,7 @@
 // A story: what a scenario file says (scenario.proto), as calls of Commands.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,8 @@ struct Step {
   bool may_disrupt = false;
   cluster::json::object call;  // {"do":…} or {"get":…}
   std::optional<cluster::json::object> expect;
+  // For each name, the JSON pointer to the part of the result that later steps write as "${name}".
+  std::map<std::string, std::string> save;
 
   // "send"
   std::string word() const;

@@ -11,6 +11,7 @@
 #include <map>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_replace.h"
 #include "harness/core/journal/build_info.h"
 
 namespace wt::harness::scenario {
@@ -123,6 +124,11 @@ std::string scalar_text(const value& from) {
 }
 
 std::string field_text(const pb::FieldDescriptor& field, const value& from) {
+  // JSON text is easier to read without a backslash before each of its quotes.
+  if (from.is_string() && (field.name() == "body" || field.name() == "response")) {
+    const std::string escaped = absl::Utf8SafeCEscape(std::string(cluster::view(from.get_string())));
+    return std::string(field.name()) + ": '" + absl::StrReplaceAll(escaped, {{"\\\"", "\""}}) + "'";
+  }
   if (field.cpp_type() != pb::FieldDescriptor::CPPTYPE_MESSAGE)
     return std::string(field.name()) + ": " + scalar_text(from);
   const std::string inside = to_text(from.as_object(), *field.message_type());

@@ -616,6 +616,13 @@ func (client *Client) PulsarCommand(request PulsarCommandRequest) error {
 	return client.call("pulsar_command", request, nil)
 }
 
+// PulsarRequest lets a `pulsar_connection` send any Pulsar command once, exactly as written.
+func (client *Client) PulsarRequest(request PulsarRequestRequest) (RawPulsarResponse, error) {
+	var response RawPulsarResponse
+	err := client.call("pulsar_request", request, &response)
+	return response, err
+}
+
 // RunProgram lets a client repeat operations and retry those that fail. A `%` in a value becomes a running
 // number.
 func (client *Client) RunProgram(request RunProgramRequest) (ProgramOutcome, error) {
@@ -962,6 +969,14 @@ type KafkaShareConsumer struct {
 
 	// As `request.timeout.ms`. The default is 30000.
 	RequestTimeoutMs *int64 `json:"request_timeout_ms,omitempty"`
+}
+
+type PulsarConnection struct {
+	// The connection goes to the owner of this topic or partition.
+	Topic *string `json:"topic,omitempty"`
+
+	// The connection goes to this broker instead.
+	Broker *int `json:"broker,omitempty"`
 }
 
 type CreateTopicRequest struct {
@@ -1606,6 +1621,12 @@ type AddClientRequest struct {
 
 	// The client is a member of a share group.
 	KafkaShareConsumer *KafkaShareConsumer `json:"kafka_share_consumer,omitempty"`
+
+	// The client is one connection for `pulsar_request`.
+	PulsarConnection *PulsarConnection `json:"pulsar_connection,omitempty"`
+
+	// The client id of a `kafka_admin`, if it is not the name.
+	ClientID *string `json:"client_id,omitempty"`
 }
 
 type GetClientRequest struct {
@@ -1837,6 +1858,24 @@ type PulsarCommandRequest struct {
 
 	// The Avro schema of a producer's GET_OR_CREATE_SCHEMA.
 	Definition *string `json:"definition,omitempty"`
+}
+
+type PulsarRequestRequest struct {
+	// The name of the simulated client.
+	Client string `json:"client"`
+
+	// The name of the command to send, such as SUBSCRIBE.
+	Command *string `json:"command,omitempty"`
+
+	// The fields of the command, as JSON text or as an object.
+	Body *string `json:"body,omitempty"`
+
+	// The step waits for the next response, the next MESSAGE, or the broker's closing of the producer or
+	// consumer. Without it, the step does not wait. It is one of response, message, close.
+	Receive *string `json:"receive,omitempty"`
+
+	// How long to wait for it. The default is 30000.
+	WaitMs *int64 `json:"wait_ms,omitempty"`
 }
 
 type RunProgramRequest struct {
@@ -3240,6 +3279,11 @@ type PolledRecords struct {
 
 type RawResponse struct {
 	// The fields of the broker's response. A scenario file expects some of them as JSON text.
+	Response json.RawMessage `json:"response"`
+}
+
+type RawPulsarResponse struct {
+	// The name of the received command in `command`, and its fields.
 	Response json.RawMessage `json:"response"`
 }
 

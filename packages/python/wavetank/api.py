@@ -187,6 +187,13 @@ class KafkaShareConsumer(_KafkaShareConsumerRequired, total=False):
     request_timeout_ms: int
 
 
+class PulsarConnection(TypedDict, total=False):
+    # The connection goes to the owner of this topic or partition.
+    topic: str
+    # The connection goes to this broker instead.
+    broker: int
+
+
 class TopicSummary(TypedDict):
     # The name as Kafka shows it.
     name: str
@@ -1147,6 +1154,11 @@ class PolledRecords(TypedDict):
 
 class RawResponse(TypedDict):
     # The fields of the broker's response. A scenario file expects some of them as JSON text.
+    response: Any
+
+
+class RawPulsarResponse(TypedDict):
+    # The name of the received command in `command`, and its fields.
     response: Any
 
 
@@ -2950,6 +2962,8 @@ class Api:
         pulsar_producer: PulsarProducer | None = None,
         pulsar_consumer: PulsarConsumer | None = None,
         kafka_share_consumer: KafkaShareConsumer | None = None,
+        pulsar_connection: PulsarConnection | None = None,
+        client_id: str | None = None,
     ) -> None:
         """
         Starts a client inside the simulation.
@@ -2961,6 +2975,8 @@ class Api:
         :param pulsar_producer: The client is a Pulsar producer.
         :param pulsar_consumer: The client is a Pulsar consumer.
         :param kafka_share_consumer: The client is a member of a share group.
+        :param pulsar_connection: The client is one connection for `pulsar_request`.
+        :param client_id: The client id of a `kafka_admin`, if it is not the name.
         """
         fields: dict[str, Any] = {
             "name": name,
@@ -2970,6 +2986,8 @@ class Api:
             "pulsar_producer": pulsar_producer,
             "pulsar_consumer": pulsar_consumer,
             "kafka_share_consumer": kafka_share_consumer,
+            "pulsar_connection": pulsar_connection,
+            "client_id": client_id,
         }
         self._run("add_client", fields)
 
@@ -3387,6 +3405,34 @@ class Api:
             "definition": definition,
         }
         self._run("pulsar_command", fields)
+
+    def pulsar_request(
+        self,
+        *,
+        client: str,
+        command: str | None = None,
+        body: Any = None,
+        receive: str | None = None,
+        wait_ms: int | None = None,
+    ) -> RawPulsarResponse:
+        """
+        Lets a `pulsar_connection` send any Pulsar command once, exactly as written.
+
+        :param client: The name of the simulated client.
+        :param command: The name of the command to send, such as SUBSCRIBE.
+        :param body: The fields of the command, as JSON text or as an object.
+        :param receive: The step waits for the next response, the next MESSAGE, or the broker's closing of the
+        producer or consumer. Without it, the step does not wait. It is one of response, message, close.
+        :param wait_ms: How long to wait for it. The default is 30000.
+        """
+        fields: dict[str, Any] = {
+            "client": client,
+            "command": command,
+            "body": body,
+            "receive": receive,
+            "wait_ms": wait_ms,
+        }
+        return cast("RawPulsarResponse", self._run("pulsar_request", fields))
 
     def run_program(
         self,

@@ -15,6 +15,9 @@ std::string failure_message(const clients::Job& job, const clients::Result& resu
       job.operations.front().kind == clients::Operation::Kind::pulsar_command)
     return "A Pulsar producer sends CLOSE and GET_OR_CREATE_SCHEMA, and a Pulsar consumer CLOSE and the "
            "others.";
+  if (job.operations.front().kind == clients::Operation::Kind::pulsar_request)
+    return result.pulsar_error.empty() ? "Only a pulsar_connection sends such requests."
+                                       : "Nothing of that kind came in time, or the connection has ended.";
   if (job.operations.front().kind != clients::Operation::Kind::request)
     return result.unknown ? "The client gave up; whether it was carried out is not known."
                           : "The client was refused.";

@@ -76,4 +76,20 @@ Command with_operation(Command defined) {
   return defined;
 }
 
+inline Status wrong_operation(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+template <class Request, auto kConvert, class Response>
+Result<Response> perform_operation(const Context& context, const Request& request) {
+  return run_operation<Response>(context, request.client, request, kConvert);
+}
+
+template <class Request, ToOperation<Request> kConvert, class Response = Nothing>
+Command operation_command(std::string_view name, std::string_view summary, std::string_view example) {
+  return with_operation<kConvert>(command<&perform_operation<Request, kConvert, Response>>(name, summary))
+      .route("POST", "/v1/clients/{name:client}/" + std::string(name))
+      .example(example);
+}
+
 }  // namespace wt::cluster::commands

@@ -1,10 +1,10 @@
 // The commands that let a simulated client do something. A client does one operation after the other, and the
 // code of a failure is the name of its protocol's error, such as PRODUCER_FENCED or ConsumerBusy.
 #include "sim/cluster/commands/client_jobs.h"
+#include "sim/cluster/commands/raw_requests.h"
 #include "sim/cluster/commands/record_bytes.h"
 #include "sim/cluster/commands/shorthands.h"
 #include "sim/formats/text/utf8.h"
-#include "sim/kafka/wire/json/from_json.h"
 #include "sim/pulsar/schemas/types.h"
 
 namespace wt::cluster::commands {
@@ -13,10 +13,6 @@ namespace {
 using clients::Operation;
 
 constexpr std::int64_t kLatestTimestamp_ms = std::int64_t{1} << 53;
-
-Status wrong_operation(const std::string& message) {
-  return make_status(StatusCode::kInvalidArgument, message);
-}
 
 Status decode_base64(std::string& text) {
   std::string bytes;
@@ -391,87 +387,6 @@ Status delete_records_operation(const DeleteRecordsRequest& request, const std::
   return request.where.fill(Operation::Kind::delete_records, topic, out);
 }
 
-struct RawRequest : ClientRequest {
-  std::string api;
-  std::int32_t version = 0;
-  std::optional<std::int32_t> broker;
-  std::optional<std::string> topic;
-  std::optional<std::int32_t> partition;
-  std::optional<std::string> group;
-  std::optional<std::string> transaction;
-  std::optional<Loose> body;
-  std::int64_t wait_ms = 30'000;
-
-  void describe(Table& table) {
-    ClientRequest::describe(table);
-    table.name("Request");
-    table.field("api", api, "The name of the API, such as Produce.").required();
-    table.field("version", version, "The API version.").required();
-    table
-        .field("broker", broker,
-               "The request goes to this broker. Without any addressee, it goes to any broker.")
-        .at_least(-1);
-    table.field("topic", topic, "The request goes to the leader of a partition of this topic.");
-    table.field("partition", partition, "The index of that partition. Without it, partition 0 is meant.")
-        .between(0, kMaxId);
-    table.field("group", group, "The request goes to the coordinator of this group.");
-    table.field("transaction", transaction, "The request goes to the coordinator of this transactional id.");
-    table.field("body", body, "The fields of the request, as JSON text or as an object.");
-    table.field("wait_ms", wait_ms, "How long to wait for the response.").between(0, kMaxClientTimeout_ms);
-  }
-};
-
-Status set_addressee(const RawRequest& request, clients::WrittenRequest& out) {
-  const std::array<bool, 4> named = {request.broker.has_value(), request.topic.has_value(),
-                                     request.group.has_value(), request.transaction.has_value()};
-  if (std::ranges::count(named, true) > 1)
-    return wrong_operation(
-        "A request goes to one broker: name one of 'broker', 'topic', 'group' and 'transaction'.");
-  if (request.partition && !request.topic) return wrong_operation("A 'partition' needs its 'topic'.");
-  out.broker = request.broker.value_or(-1);
-  out.topic = request.topic.value_or("");
-  out.partition = request.partition.value_or(0);
-  if (request.group) out.coordinator = clients::CoordinatorOf::group;
-  if (request.transaction) out.coordinator = clients::CoordinatorOf::transaction;
-  out.coordinator_key = request.group.value_or(request.transaction.value_or(""));
-  return ok_status();
-}
-
-Status request_operation(const RawRequest& request, const std::string*, Operation& out) {
-  const auto written = std::make_shared<clients::WrittenRequest>();
-  if (Status status = set_addressee(request, *written); !status.ok()) return status;
-  written->wait_ns = from_ms(request.wait_ms);
-  const std::optional<std::int16_t> key = api_key_from_name(request.api);
-  if (!key)
-    return wrong_operation("There is no API '" + request.api +
-                           "'. The names are those of the protocol, such as ListOffsets.");
-  written->api = kafka::find_api(*key);
-  const schema::Table& table = *written->api->request;
-  if (request.version < table.versions.first || request.version > table.versions.last) {
-    return wrong_operation("The field 'version' must be between " + std::to_string(table.versions.first) +
-                           " and " + std::to_string(table.versions.last) + ".");
-  }
-  written->version = static_cast<kafka::Version>(request.version);
-  written->body = kafka::AnyMessage(table);
-  Status status = kafka::from_json(table, written->body.object(), request.body ? request.body->text() : "{}");
-  if (status.ok()) status = kafka::encode_any(table, written->body.object(), written->version).status();
-  if (!status.ok()) return wrong_operation("The 'body' is wrong: " + std::string(message_of(status)) + ".");
-  out.kind = Operation::Kind::request;
-  out.request = written;
-  return ok_status();
-}
-
-struct RawResponse {
-  Json response;
-
-  void describe(Table& table) {
-    table.name("RawResponse");
-    table.field("response", response,
-                "The fields of the broker's response. A scenario file expects some of them as JSON text.");
-  }
-  void take(const clients::Outcome& outcome) { response.value = parse_answer(outcome.response); }
-};
-
 struct ProgramRequest : ClientRequest {
   std::int32_t rounds = 1;
   std::int64_t every_ms = 0;
@@ -530,18 +445,6 @@ Result<ProgramOutcome> run_program(const Context& context, const ProgramRequest&
   return run_job<ProgramOutcome>(context, request.client, std::move(job));
 }
 
-template <class Request, auto kConvert, class Response>
-Result<Response> perform_operation(const Context& context, const Request& request) {
-  return run_operation<Response>(context, request.client, request, kConvert);
-}
-
-template <class Request, ToOperation<Request> kConvert, class Response = Nothing>
-Command operation_command(std::string_view name, std::string_view summary, std::string_view example) {
-  return with_operation<kConvert>(command<&perform_operation<Request, kConvert, Response>>(name, summary))
-      .route("POST", "/v1/clients/{name:client}/" + std::string(name))
-      .example(example);
-}
-
 template <Operation::Kind kKind>
 Command plain_command(std::string_view name, std::string_view summary, std::string_view example) {
   return operation_command<ClientRequest, &plain_operation<kKind>>(name, summary, example);
@@ -586,9 +489,7 @@ Subject client_operation_commands() {
           operation_command<DeleteRecordsRequest, &delete_records_operation>(
               "delete_records", "Lets a `kafka_admin` delete the oldest records of a partition.",
               R"({"client":"ops","topic":"orders","offset":1})"),
-          operation_command<RawRequest, &request_operation, RawResponse>(
-              "request", "Lets a `kafka_admin` send any Kafka request once, exactly as written.",
-              R"({"client":"ops","api":"ListGroups","version":4,"broker":1})"),
+          kafka_request_command(),
           operation_command<TransformRequest, &transform_operation>(
               "transform",
               "Lets a group member that is also a producer poll, write one record to a partition for each "
@@ -597,6 +498,7 @@ Subject client_operation_commands() {
           operation_command<PulsarCommandRequest, &pulsar_command_operation>(
               "pulsar_command", "Lets a Pulsar client send a command, whose response `judge` checks.",
               R"({"client":"mail","command":"SEEK","entry":0})"),
+          pulsar_request_command(),
           command<&run_program>("run_program",
                                 "Lets a client repeat operations and retry those that fail. A `%` in a value "
                                 "becomes a running number.")

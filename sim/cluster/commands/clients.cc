@@ -244,6 +244,17 @@ struct PulsarConsumerSettings : PulsarSettings {
   }
 };
 
+struct PulsarConnectionSettings {
+  std::optional<std::string> topic;
+  std::optional<std::int32_t> broker;
+
+  void describe(Table& table) {
+    table.name("PulsarConnection");
+    table.field("topic", topic, "The connection goes to the owner of this topic or partition.").not_empty();
+    table.field("broker", broker, "The connection goes to this broker instead.").between(0, kMaxId);
+  }
+};
+
 struct NewClientRequest {
   std::string name;
   std::optional<KafkaProducerSettings> kafka_producer;
@@ -252,6 +263,8 @@ struct NewClientRequest {
   std::optional<PulsarProducerSettings> pulsar_producer;
   std::optional<PulsarConsumerSettings> pulsar_consumer;
   std::optional<ShareConsumerSettings> kafka_share_consumer;
+  std::optional<PulsarConnectionSettings> pulsar_connection;
+  std::optional<std::string> client_id;
 
   void describe(Table& table) {
     table.name("NewClient");
@@ -263,6 +276,8 @@ struct NewClientRequest {
     table.field("pulsar_producer", pulsar_producer, "The client is a Pulsar producer.");
     table.field("pulsar_consumer", pulsar_consumer, "The client is a Pulsar consumer.");
     table.field("kafka_share_consumer", kafka_share_consumer, "The client is a member of a share group.");
+    table.field("pulsar_connection", pulsar_connection, "The client is one connection for `pulsar_request`.");
+    table.field("client_id", client_id, "The client id of a `kafka_admin`, if it is not the name.");
   }
 
   clients::ActorOptions to_options() const {
@@ -274,15 +289,19 @@ struct NewClientRequest {
     if (pulsar_producer) out.pulsar_producer = pulsar_producer->to_options(name);
     if (pulsar_consumer) out.pulsar_consumer = pulsar_consumer->to_options(name);
     if (kafka_share_consumer) out.share_consumer = kafka_share_consumer->to_options();
+    if (pulsar_connection)
+      out.pulsar_connection = {pulsar_connection->broker.value_or(-1), pulsar_connection->topic.value_or("")};
+    out.admin_client_id = client_id;
     return out;
   }
 };
 
 // Returns why no client can have these options, or nothing.
 std::string_view contradiction(const clients::ActorOptions& options, const ClusterOptions& cluster) {
-  const std::array<bool, 5> kinds = {options.producer || options.consumer, options.admin,
-                                     options.share_consumer.has_value(), options.pulsar_producer.has_value(),
-                                     options.pulsar_consumer.has_value()};
+  const std::array<bool, 6> kinds = {
+      options.producer || options.consumer, options.admin,
+      options.share_consumer.has_value(),   options.pulsar_producer.has_value(),
+      options.pulsar_consumer.has_value(),  options.pulsar_connection.has_value()};
   if (std::ranges::count(kinds, true) != 1) {
     return "A client needs a 'kafka_producer', a 'kafka_consumer' or both, or else one of 'kafka_admin', "
            "'kafka_share_consumer', 'pulsar_producer' and 'pulsar_consumer'.";
@@ -293,10 +312,14 @@ std::string_view contradiction(const clients::ActorOptions& options, const Clust
     return "An idempotent producer needs 'acks' to be \"all\".";
   if (options.consumer && !options.consumer->member.topics.empty() && options.consumer->member.group.empty())
     return "A consumer that subscribes to topics needs a 'group'.";
+  if (options.admin_client_id && !options.admin) return "Only a 'kafka_admin' takes a 'client_id'.";
+  const auto& raw = options.pulsar_connection;
+  if (raw && (raw->broker >= 0) != raw->topic.empty())
+    return "A 'pulsar_connection' needs exactly one of 'topic' and 'broker'.";
   const std::string* const topic = options.topic();
-  if (topic == nullptr) return {};
+  if (topic == nullptr && !raw) return {};
   // The history checker could not compare what such a client does with what Kafka's clients see.
-  if (topic->starts_with("non-persistent:") || controller::split_partition_name(*topic))
+  if (!raw && (topic->starts_with("non-persistent:") || controller::split_partition_name(*topic)))
     return "The field 'topic' must name a whole persistent topic.";
   if (cluster.replicated)
     return "Pulsar's clients need the log kind 'shared', because a truncation would reuse message ids.";
@@ -315,12 +338,15 @@ Result<Nothing> add_client(const Context& context, const NewClientRequest& reque
       options.consumer && options.consumer->member.protocol == clients::GroupProtocol::streams;
   if (streams && image != nullptr && !image->features().contains("streams.version"))
     return invalid("A streams group needs the feature 'streams.version', which this cluster does not have.");
+  if (options.pulsar_connection && context.cluster.kernel().observer() != nullptr)
+    return invalid(
+        "The history checker cannot follow a 'pulsar_connection', so a judged run cannot have one.");
   if (context.clients.find(request.name) != nullptr)
     return Failure{"already_exists", "There is a client '" + request.name + "'."};
   context.clients.add(options);
   const bool connects_first =
       options.topic() != nullptr || (options.producer && !options.producer->transactional_id.empty());
-  if (!connects_first && !options.share_consumer) return run_ready(context);
+  if (!connects_first && !options.share_consumer && !options.pulsar_connection) return run_ready(context);
   clients::Job job;
   job.operations.emplace_back().kind = clients::Operation::Kind::initialise;
   return run_job<Nothing>(context, request.name, std::move(job));

@@ -1,5 +1,6 @@
 #include "sim/kafka/wire/json/from_json.h"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
 #include <limits>
@@ -127,9 +128,61 @@ class JsonReader {
     if (name == "producerId") return get_integer(options.producer_id, value, path);
     if (name == "producerEpoch") return get_integer(options.producer_epoch, value, path);
     if (name == "baseSequence") return get_integer(options.base_sequence, value, path);
+    if (name == "compression") {
+      const auto* const codec = std::ranges::find_if(formats::kAllCodecs, [&value](formats::Codec one) {
+        return value.is_string() && view(value.get_string()) == formats::codec_name(one);
+      });
+      if (codec == std::end(formats::kAllCodecs)) return fail(path, "compression: no codec has that name");
+      options.codec = *codec;
+      return true;
+    }
     if (name != "transactional") return fail(path, "a batch has no field \"" + name + "\"");
     options.transactional = value == true;
     return value.is_bool() || fail(path, "transactional: true or false is wanted");
+  }
+  // Reads the member `name`, or `name` with "Base64" behind it, and takes it out of `fields`.
+  bool take_content(std::optional<std::string>& out, json::object& fields, const std::string& name,
+                    const Path* path) {
+    if (const json::value* const encoded = fields.if_contains(name + "Base64")) {
+      Slice bytes;
+      if (!get_bytes(bytes, *encoded, path)) return false;
+      out = bytes.text();
+    } else if (const json::value* const text = fields.if_contains(name);
+               text != nullptr && !text->is_null()) {
+      if (!text->is_string()) return fail(path, name + ": a string or null is wanted");
+      out = view(text->get_string());
+    }
+    fields.erase(name);
+    fields.erase(name + "Base64");
+    return true;
+  }
+  bool add_record(formats::BatchBuilder& builder, formats::NewRecord record, json::object fields,
+                  const Path* path) {
+    std::optional<std::string> key;
+    std::optional<std::string> value;
+    std::vector<std::pair<std::optional<std::string>, std::optional<std::string>>> headers;
+    if (!take_content(key, fields, "key", path) || !take_content(value, fields, "value", path)) return false;
+    for (auto& [name, inner] : fields) {
+      if (name == "timestamp") {
+        if (!get_integer(record.timestamp_ms, inner, path)) return false;
+        continue;
+      }
+      if (name != "headers" || !inner.is_array())
+        return fail(path, "a record has a key, a value, a timestamp and a list of headers");
+      for (json::value& header : inner.get_array()) {
+        auto& [header_name, header_value] = headers.emplace_back();
+        json::object* const own = header.if_object();
+        if (own != nullptr && (!take_content(header_name, *own, "name", path) ||
+                               !take_content(header_value, *own, "value", path)))
+          return false;
+        if (!header_name || !own->empty()) return fail(path, "a header has a name and a value");
+      }
+    }
+    record.key = key;
+    record.value = value;
+    for (const auto& [name, bytes] : headers) record.headers.emplace_back(*name, bytes);
+    builder.add(record);
+    return true;
   }
   bool get_batch(Slice& out, const json::object& batch, const Path* path) {
     formats::BatchOptions options;
@@ -149,6 +202,10 @@ class JsonReader {
     if (values == nullptr || values->empty()) return fail(path, "values: one string or more are wanted");
     formats::BatchBuilder builder(options);
     for (const json::value& value : *values) {
+      if (value.is_object()) {
+        if (!add_record(builder, record, value.get_object(), path)) return false;
+        continue;
+      }
       if (!value.is_string()) return fail(path, "values: strings are wanted");
       record.value = view(value.get_string());
       builder.add(record);
@@ -184,8 +241,10 @@ class JsonReader {
         return get_integer(as<std::int32_t>(out), value, path);
       case FieldType::kUint32:
         return get_integer(as<std::uint32_t>(out), value, path);
-      case FieldType::kInt64:
       case FieldType::kUint64:
+        if (value.is_uint64()) return get_integer(as<std::uint64_t>(out), value, path);
+        [[fallthrough]];
+      case FieldType::kInt64:
         return get_integer(as<std::int64_t>(out), value, path);
       case FieldType::kFloat64:
         return get_double(as<double>(out), value, path);

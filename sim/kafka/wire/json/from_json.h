@@ -6,7 +6,10 @@
 // say where. Nothing throws.
 //
 // Records may also be one batch in words, of which only the values are needed:
-// {"values":["a"],"timestamp":0,"producerId":7,"producerEpoch":0,"baseSequence":0,"transactional":false}
+// {"values":["a"],"timestamp":0,"producerId":7,"producerEpoch":0,"baseSequence":0,"transactional":false,
+//  "compression":"none"}
+// A value may be a whole record: {"key":"k","value":null,"timestamp":0,"headers":[{"name":"n","value":"v"}]}.
+// There, bytes that are no text are in keyBase64 or valueBase64.
 #pragma once
 
 #include <string_view>

@@ -56,6 +56,36 @@ TEST_CASE("a story ends at the first step that is not as told") {
   CHECK(unhit.problem.find("never hit") != std::string::npos);
 }
 
+TEST_CASE("a step saves a part of its result under a name for later steps") {
+  const auto with = [](const std::string& pointer, const std::string& name) {
+    return "step { create_topic { name: 't' partitions: 1 } }\n"
+           "step { topic { topic: 't' } save { key: 'it' value: '" +
+           pointer + "' } }\nstep { delete_topic { name: '${" + name + "}' } }\n" +
+           "step { topic { topic: 't' } expect { error: 'not_found' } }";
+  };
+  CHECK(played(with("/name", "it")).end == Played::End::good);
+  CHECK(played(with("/nmae", "it")).problem == "the result has no /nmae to save as 'it'");
+  CHECK(problem_of(with("/name", "its")) == "3:1: No step before this one saves the name \"its\".");
+  CHECK(problem_of(with("name", "it")).starts_with("2:1: The value of a 'save' is a JSON pointer"));
+  CHECK(problem_of("step { advance { ms: 1 } save { key: 'a' value: '/a' } }")
+            .starts_with("1:1: 'advance' has no"));
+  // Released files have no `save`, and may have such a text.
+  CHECK(problem_of("step { delete_topic { name: '${it}' } }").empty());
+}
+
+TEST_CASE("a wrong raw Pulsar command is refused with its reason") {
+  const auto problem = [](const std::string& fields) {
+    return problem_of("step { pulsar_request { client: 'c' " + fields + " } }");
+  };
+  CHECK_THAT(problem("command: 'MESSAGE'"), Catch::Contains("Clients send no command 'MESSAGE'"));
+  CHECK_THAT(problem(""), Catch::Contains("'command' is missing"));
+  CHECK_THAT(problem(R"(command: 'FLOW' body: '{"permits":1}')"), Catch::Contains("messagePermits"));
+  CHECK_THAT(problem(R"(command: 'SEND' body: '{"batch":[{"paylaod":""}]}')"), Catch::Contains("paylaod"));
+  CHECK_THAT(
+      played("step { add_client { name: 'c' pulsar_connection { broker: 1 } } } step { judge {} }").problem,
+      Catch::Contains("cannot follow a 'pulsar_connection'"));
+}
+
 TEST_CASE("a run without its timeline is the same run") {
   const Scenario scenario =
       parse_scenario(

@@ -542,6 +542,11 @@ public final class Api {
     call.apply("pulsar_command", request.fields());
   }
 
+  /** Lets a {@code pulsar_connection} send any Pulsar command once, exactly as written. */
+  public RawPulsarResponse pulsarRequest(PulsarRequestRequest request) {
+    return new RawPulsarResponse(call.apply("pulsar_request", request.fields()));
+  }
+
   /**
    * Lets a client repeat operations and retry those that fail. A {@code %} in a value becomes a running
    * number.
@@ -1070,6 +1075,23 @@ public final class Api {
     /** As {@code request.timeout.ms}. The default is 30000. */
     public KafkaShareConsumer requestTimeoutMs(long requestTimeoutMs) {
       set("request_timeout_ms", requestTimeoutMs);
+      return this;
+    }
+  }
+
+  public static final class PulsarConnection extends ApiObject {
+    public PulsarConnection() {
+    }
+
+    /** The connection goes to the owner of this topic or partition. */
+    public PulsarConnection topic(String topic) {
+      set("topic", topic);
+      return this;
+    }
+
+    /** The connection goes to this broker instead. */
+    public PulsarConnection broker(int broker) {
+      set("broker", broker);
       return this;
     }
   }
@@ -2201,6 +2223,18 @@ public final class Api {
       set("kafka_share_consumer", kafkaShareConsumer);
       return this;
     }
+
+    /** The client is one connection for {@code pulsar_request}. */
+    public AddClientRequest pulsarConnection(PulsarConnection pulsarConnection) {
+      set("pulsar_connection", pulsarConnection);
+      return this;
+    }
+
+    /** The client id of a {@code kafka_admin}, if it is not the name. */
+    public AddClientRequest clientId(String clientId) {
+      set("client_id", clientId);
+      return this;
+    }
   }
 
   public static final class GetClientRequest extends ApiObject {
@@ -2582,6 +2616,40 @@ public final class Api {
     /** The Avro schema of a producer's GET_OR_CREATE_SCHEMA. */
     public PulsarCommandRequest definition(String definition) {
       set("definition", definition);
+      return this;
+    }
+  }
+
+  public static final class PulsarRequestRequest extends ApiObject {
+    /** {@code client}: The name of the simulated client. */
+    public PulsarRequestRequest(String client) {
+      set("client", client);
+    }
+
+    /** The name of the command to send, such as SUBSCRIBE. */
+    public PulsarRequestRequest command(String command) {
+      set("command", command);
+      return this;
+    }
+
+    /** The fields of the command, as JSON text or as an object. */
+    public PulsarRequestRequest body(String body) {
+      set("body", body);
+      return this;
+    }
+
+    /**
+     * The step waits for the next response, the next MESSAGE, or the broker's closing of the producer or
+     * consumer. Without it, the step does not wait. It is one of response, message, close.
+     */
+    public PulsarRequestRequest receive(String receive) {
+      set("receive", receive);
+      return this;
+    }
+
+    /** How long to wait for it. The default is 30000. */
+    public PulsarRequestRequest waitMs(long waitMs) {
+      set("wait_ms", waitMs);
       return this;
     }
   }
@@ -5202,6 +5270,17 @@ public final class Api {
     }
 
     /** The fields of the broker's response. A scenario file expects some of them as JSON text. */
+    public Object response() {
+      return get("response", ApiObject::asObject);
+    }
+  }
+
+  public static final class RawPulsarResponse extends ApiObject {
+    RawPulsarResponse(Object json) {
+      super(json);
+    }
+
+    /** The name of the received command in {@code command}, and its fields. */
     public Object response() {
       return get("response", ApiObject::asObject);
     }

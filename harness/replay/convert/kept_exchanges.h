@@ -1,0 +1,27 @@
+// Which requests of the wire become raw steps, and what those expect.
+#pragma once
+
+#include <vector>
+
+#include "harness/replay/convert/wire.h"
+
+namespace wt::harness::convert {
+
+// How closely raw steps follow the wire. Each level is longer than the one before, and depends more on
+// timing.
+enum class Fidelity : std::uint8_t {
+  translated_writes,  // As `brief`, but plain Kafka producers stay simulated ones.
+  brief,              // Requests go to leaders and coordinators, whoever they are. Short pauses are left out.
+  exact,              // They go to the recorded brokers, at the recorded times.
+};
+
+// Whether simulated producers can stand in for all plain ones.
+bool can_translate_writes(const Wire& wire);
+// Returns a flag for each exchange.
+std::vector<bool> kept_exchanges(const Wire& wire, const Transcript& transcript, Fidelity fidelity);
+// Whether the broker has said that it is not the one for this request.
+bool is_misdirected(const Exchange& exchange);
+// Returns the parts of a response that tell its outcome.
+json::object outcome_of(const json::object& response);
+
+}  // namespace wt::harness::convert

@@ -1,0 +1,330 @@
+#include "harness/replay/convert/raw_steps.h"
+
+#include <algorithm>
+
+#include "harness/replay/convert/assigned_ids.h"
+#include "harness/replay/convert/names.h"
+
+namespace wt::harness::convert {
+namespace {
+
+constexpr DurationNs kShortestBriefPause_ns = 200 * kMillisecond_ns;
+constexpr std::int64_t kUsualWait_ms = 30'000;       // of `request` and `pulsar_request`
+constexpr std::int64_t kUsualPatience_ms = 300'000;  // of any step
+
+struct Event {
+  enum class Kind : std::uint8_t { action, ask, end, close, hit, topic, expiry };
+  Moment at;
+  Kind kind = Kind::action;
+  std::size_t index = 0;  // in the list of the wire that `kind` names
+  const Action* action = nullptr;
+};
+
+class RawWriter {
+ public:
+  RawWriter(const Transcript& transcript, const Wire& wire, Fidelity fidelity)
+      : transcript_(transcript),
+        wire_(wire),
+        fidelity_(fidelity),
+        kept_(kept_exchanges(wire, transcript, fidelity)),
+        clock_ns_(transcript.begin_ns) {
+    for (const Action& action : transcript.actions) {
+      if (text_at(action.call, "do") == "add_client") names_.insert(text_at(action.call, "name"));
+    }
+    for (const Hit& hit : wire.hits) {
+      if (hit.exchange) hits_.emplace(*hit.exchange, &hit);
+    }
+  }
+
+  std::list<Action> write() {
+    list_events();
+    for (std::size_t at = 0; at < events_.size(); ++at) {
+      const Event& event = events_[at];
+      if (event.kind == Event::Kind::action) write_action(*event.action);
+      if (event.kind == Event::Kind::ask) write_request(event.index, ends_undisturbed(at));
+      if (event.kind == Event::Kind::end) write_response(event.index);
+      if (event.kind == Event::Kind::close) write_closing(event.index);
+      if (event.kind == Event::Kind::hit) write_hit_without_request(wire_.hits[event.index]);
+      if (event.kind == Event::Kind::topic) write_topic(wire_.topic_ids[event.index]);
+      if (event.kind == Event::Kind::expiry) write_expiry(wire_.expiries[event.index]);
+    }
+    advance_to(transcript_.end_ns);
+    out_.remove_if(
+        [](const Action& one) { return text_at(one.call, "get") == "topic" && one.step->save.empty(); });
+    // The steps above keep the time themselves.
+    for (Action& action : out_) action.begin_ns = action.end_ns = transcript_.end_ns;
+    return std::move(out_);
+  }
+
+ private:
+  using StepRef = AssignedIds::StepRef;
+  struct Started {
+    std::string name;     // of the step
+    TimeNs clock_ns = 0;  // when it began in the scenario
+  };
+
+  // --- the order of the steps ---
+
+  bool stays(const Action& action) const {
+    if (action.kind == Action::Kind::send && fidelity_ == Fidelity::translated_writes)
+      return action.transaction.empty() && transcript_.clients[*action.client].kind == "kafka_producer";
+    if (action.kind != Action::Kind::command || action.client || action.unless) return false;
+    if (action.is_inferred) return action.call.contains("name") && !is_work_of_raw_step(action);
+    return text_at(action.call, "do") != "add_rule";
+  }
+  // Whether a kept request has created or deleted that topic.
+  bool is_work_of_raw_step(const Action& action) const {
+    for (std::size_t index = 0; index < kept_.size(); ++index) {
+      const Exchange& one = wire_.exchanges[index];
+      const bool is_open = one.asked.sequence < action.sequence && action.sequence < one.ended.sequence;
+      if (kept_[index] && is_open &&
+          (one.api.ends_with("Topics") || one.api == "PRODUCER" || one.api == "SUBSCRIBE"))
+        return true;
+    }
+    return false;
+  }
+  template <class Item>
+  void list_all(const std::vector<Item>& items, Event::Kind kind) {
+    for (std::size_t index = 0; index < items.size(); ++index)
+      events_.push_back({items[index].at, kind, index});
+  }
+  void list_events() {
+    for (const Action& action : transcript_.actions) {
+      if (stays(action))
+        events_.push_back({{action.sequence, action.begin_ns}, Event::Kind::action, 0, &action});
+    }
+    for (std::size_t index = 0; index < kept_.size(); ++index) {
+      if (!kept_[index]) continue;
+      events_.push_back({wire_.exchanges[index].asked, Event::Kind::ask, index});
+      events_.push_back({wire_.exchanges[index].ended, Event::Kind::end, index});
+    }
+    for (std::size_t index = 0; index < wire_.links.size(); ++index) {
+      if (const auto& closed = wire_.links[index].closed)
+        events_.push_back({*closed, Event::Kind::close, index});
+    }
+    for (std::size_t index = 0; index < wire_.hits.size(); ++index) {
+      if (!wire_.hits[index].exchange) events_.push_back({wire_.hits[index].at, Event::Kind::hit, index});
+    }
+    list_all(wire_.topic_ids, Event::Kind::topic);
+    list_all(wire_.expiries, Event::Kind::expiry);
+    std::ranges::stable_sort(events_, {}, [](const Event& one) { return one.at.sequence; });
+  }
+  // Whether the request that begins at this event needs no later step for its response.
+  bool ends_undisturbed(std::size_t at) const {
+    const Exchange& exchange = wire_.exchanges[events_[at].index];
+    for (std::size_t next = at + 1; events_[next].at.sequence < exchange.ended.sequence; ++next) {
+      const Event& event = events_[next];
+      const bool is_unasked = event.kind == Event::Kind::ask && wire_.exchanges[event.index].api.empty();
+      const bool is_idle = event.kind == Event::Kind::close && !clients_.contains(event.index);
+      if (event.kind != Event::Kind::end && event.kind != Event::Kind::topic && !is_unasked && !is_idle)
+        return false;
+    }
+    return true;
+  }
+
+  // --- steps ---
+
+  StepRef insert(std::list<Action>::iterator before, json::object call) {
+    const StepRef step = std::make_shared<scenario::Step>();
+    out_.insert(before, {.kind = Action::Kind::step, .call = std::move(call), .step = step});
+    return step;
+  }
+  StepRef add(json::object call) { return insert(out_.end(), std::move(call)); }
+  void advance_to(TimeNs time_ns) {
+    const std::int64_t gap_ms = to_ms(time_ns - clock_ns_);
+    if (from_ms(gap_ms) < (fidelity_ == Fidelity::exact ? kMillisecond_ns : kShortestBriefPause_ns)) return;
+    add({{"do", "advance"}, {"ms", gap_ms}});
+    clock_ns_ += from_ms(gap_ms);
+  }
+  void mark_cause(TimeNs end_ns) {
+    last_cause_ = std::prev(out_.end());
+    last_cause_end_ns_ = end_ns;
+  }
+
+  void write_action(const Action& action) {
+    advance_to(action.begin_ns);
+    const std::string word = text_at(action.call, "do");
+    if (word == "remove_rules" || word == "reset") holds_.clear();
+    if (word == "remove_rules") {
+      add(action.call);
+    } else if (word == "release_rule" || word == "remove_rule") {
+      while (const auto held = holds_.extract(number_at<RuleId>(action.call, "rule")))
+        add({{"do", "release_rule"}, {"rule", held.mapped()}});
+    } else if (action.is_inferred) {
+      // A raw request that only looks the topic up may have created it.
+      add(action.call)->may_fail = std::ranges::any_of(
+          wire_.exchanges, [](const Exchange& one) { return one.only_reads && one.is_struck; });
+    } else {
+      out_.push_back(action);
+      out_.back().needs = out_.back().held_by = std::nullopt;
+      if (!action.is_background) clock_ns_ += action.end_ns - action.begin_ns;
+    }
+    if (!out_.empty()) mark_cause(action.end_ns);
+  }
+  void write_topic(const TopicId& topic) {
+    const StepRef step = add({{"get", "topic"}, {"topic", topic.topic}});
+    step->within_ms = kUsualWait_ms;
+    ids_.offer_topic(topic.topic, topic.id, step);
+  }
+  void write_expiry(const Expiry& expiry) {
+    advance_to(expiry.at.time_ns);
+    json::object call = expiry.call;
+    ids_.name_ids(call, false);
+    add(std::move(call))->may_fail = true;
+  }
+  void write_hit(const Hit& hit, std::list<Action>::iterator before) {
+    const StepRef step = insert(before, hit.call);
+    if (text_at(hit.call, "action") != "hold") return;
+    step->name = unique_name("hold", step_names_);
+    holds_.emplace(hit.rule, step->name);
+  }
+  // Its cause is the step that was under way, or else the time that has passed since.
+  void write_hit_without_request(const Hit& hit) {
+    write_hit(hit, last_cause_ && hit.at.time_ns <= last_cause_end_ns_ ? *last_cause_ : out_.end());
+  }
+
+  const std::string& client_for(const Exchange& exchange) {
+    const auto [known, is_new] = clients_.try_emplace(exchange.link);
+    if (!is_new) return known->second;
+    const Link& link = wire_.links[exchange.link];
+    const std::string stem = name_stem(link.name);
+    known->second = unique_name(stem.empty() ? "client" : stem, names_);
+    json::object call{{"do", "add_client"}, {"name", known->second}};
+    if (!link.is_pulsar) {
+      call["kafka_admin"] = json::object();
+      if (known->second != link.name) call["client_id"] = link.name;
+    } else if (fidelity_ == Fidelity::exact || link.topic.empty() || is_misdirected(exchange)) {
+      call["pulsar_connection"] = json::object{{"broker", link.broker}};
+    } else {
+      call["pulsar_connection"] = json::object{{"topic", link.topic}};
+    }
+    add(std::move(call));
+    return known->second;
+  }
+  json::object call_for(const Exchange& exchange, const std::string& client) {
+    const Link& link = wire_.links[exchange.link];
+    json::object call{{"do", link.is_pulsar ? "pulsar_request" : "request"}, {"client", client}};
+    if (exchange.api.empty()) return call;
+    call[link.is_pulsar ? "command" : "api"] = exchange.api;
+    json::object body = exchange.body;
+    ids_.name_ids(body, link.is_pulsar);
+    if (!body.empty()) call["body"] = json::serialize(body);
+    if (link.is_pulsar) return call;
+    call["version"] = exchange.version;
+    const bool has_unknown_addressee = exchange.error.starts_with("UNKNOWN_TOPIC") && !exchange.is_struck;
+    if (fidelity_ == Fidelity::exact || exchange.role.empty() || is_misdirected(exchange) ||
+        has_unknown_addressee) {
+      call["broker"] = link.broker;
+    } else {
+      for (const auto& field : exchange.role) call[field.key()] = field.value();
+    }
+    return call;
+  }
+  // A request without a response waits as long as its client did.
+  static void limit_wait(const Exchange& exchange, DurationNs rest_ns, json::object& call) {
+    const std::int64_t rest_ms = to_ms(rest_ns);
+    if (!exchange.response && exchange.is_struck) {
+      call["wait_ms"] = std::max<std::int64_t>(rest_ms, 1);
+    } else if (2 * rest_ms > kUsualWait_ms) {
+      call["wait_ms"] = rest_ms + kUsualWait_ms;
+    }
+  }
+  void expect_response(const Exchange& exchange, const StepRef& step) {
+    const Link& link = wire_.links[exchange.link];
+    const std::int64_t took_ms = to_ms(exchange.ended.time_ns - exchange.asked.time_ns);
+    if (2 * took_ms > kUsualPatience_ms) step->within_ms = took_ms + kUsualPatience_ms;
+    if (!exchange.response) {
+      const bool is_cut_off = link.closed && link.closed->time_ns == exchange.asked.time_ns;
+      const char* const pulsar_error = is_cut_off ? "Disconnected" : "Timeout";
+      step->expect = json::object{{"error", link.is_pulsar ? pulsar_error : "NETWORK_EXCEPTION"}};
+      return;
+    }
+    if (const json::object outcome = outcome_of(*exchange.response); !outcome.empty())
+      step->expect = json::object{{"response", json::serialize(outcome)}};
+    ids_.offer(*exchange.response, link.is_pulsar, clients_.at(exchange.link), step);
+  }
+
+  void write_request(std::size_t index, bool is_undisturbed) {
+    const Exchange& exchange = wire_.exchanges[index];
+    const bool is_pulsar = wire_.links[exchange.link].is_pulsar;
+    advance_to(exchange.asked.time_ns);
+    json::object call = call_for(exchange, client_for(exchange));
+    for (auto [hit, end] = hits_.equal_range(index); hit != end; ++hit) write_hit(*hit->second, out_.end());
+    const DurationNs took_ns = exchange.ended.time_ns - exchange.asked.time_ns;
+    // Only a fault makes a missing response worth an expectation. Otherwise its client has just left.
+    const bool is_judged =
+        (exchange.response || exchange.is_struck) && (!is_pulsar || !exchange.awaited.empty());
+    const bool waits = is_judged && is_undisturbed;
+    if (is_pulsar && waits) call["receive"] = exchange.awaited;
+    if (!is_pulsar || waits) limit_wait(exchange, took_ns, call);
+    const StepRef step = add(std::move(call));
+    mark_cause(exchange.ended.time_ns);
+    if (!is_pulsar && !exchange.role.empty() && !exchange.role.contains("topic"))
+      noticed_.insert(exchange.link);
+    if (waits) {
+      clock_ns_ += took_ns;
+      return expect_response(exchange, step);
+    }
+    if (!is_pulsar) {
+      step->name = unique_name(exchange.api, step_names_);
+      step->background = step->may_fail = true;
+      noticed_.insert(exchange.link);
+    }
+    if (is_judged) started_[index] = {step->name, clock_ns_};
+  }
+  void write_response(std::size_t index) {
+    const auto started = started_.extract(index);
+    if (!started) return;
+    const Exchange& exchange = wire_.exchanges[index];
+    advance_to(exchange.ended.time_ns);
+    const TimeNs due_ns = started.mapped().clock_ns + (exchange.ended.time_ns - exchange.asked.time_ns);
+    json::object call{{"get", "operation"}, {"id", started.mapped().name}};
+    if (wire_.links[exchange.link].is_pulsar) {
+      call = {
+          {"do", "pulsar_request"}, {"client", clients_.at(exchange.link)}, {"receive", exchange.awaited}};
+      limit_wait(exchange, due_ns - clock_ns_, call);
+    }
+    expect_response(exchange, add(std::move(call)));
+    if (!exchange.response) clock_ns_ = std::max(clock_ns_, due_ns);
+  }
+  void write_closing(std::size_t index) {
+    const auto client = clients_.find(index);
+    const Link& link = wire_.links[index];
+    if (client == clients_.end()) return;
+    const bool is_noticed =
+        (link.is_pulsar || noticed_.contains(index)) && link.closed->time_ns < transcript_.end_ns;
+    if (!is_noticed && fidelity_ != Fidelity::exact) return;
+    advance_to(link.closed->time_ns);
+    add({{"do", "remove_client"}, {"client", client->second}});
+  }
+
+  const Transcript& transcript_;
+  const Wire& wire_;
+  Fidelity fidelity_;
+  std::vector<bool> kept_;
+  std::multimap<std::size_t, const Hit*> hits_;  // by exchange
+  std::vector<Event> events_;
+  std::list<Action> out_;
+  TimeNs clock_ns_;  // The steps so far reach about this time of the recording.
+  std::optional<std::list<Action>::iterator> last_cause_;
+  TimeNs last_cause_end_ns_ = 0;
+  AssignedIds ids_;
+  std::set<std::string> names_;
+  std::set<std::string> step_names_;
+  std::map<std::size_t, std::string> clients_;  // by link
+  std::set<std::size_t> noticed_;               // The Kafka links whose end a coordinator may notice.
+  std::map<std::size_t, Started> started_;      // by exchange
+  std::multimap<RuleId, std::string> holds_;    // The steps that stand for the hits of a recorded rule.
+};
+
+}  // namespace
+
+Transcript with_raw_steps(const Transcript& transcript, const Wire& wire, Fidelity fidelity) {
+  Transcript raw = transcript;
+  raw.actions = RawWriter(transcript, wire, fidelity).write();
+  raw.last_disconnections.clear();
+  raw.untranslated = wire.notes;
+  return raw;
+}
+
+}  // namespace wt::harness::convert

@@ -1,0 +1,175 @@
+#include "harness/replay/convert/request_bodies.h"
+
+#include <absl/strings/escaping.h>
+#include <absl/strings/match.h>
+
+#include "sim/formats/crc32c.h"
+#include "sim/formats/records/record_batch.h"
+#include "sim/formats/schema/schema_text.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wt::harness::convert {
+namespace {
+
+constexpr std::size_t kLargestBatchInWords_bytes = std::size_t{64} << 20;
+
+// A scenario would take "${" for the start of a name.
+bool is_plain_text(const std::string& bytes) {
+  return is_utf8(bytes) && !absl::StrContains(bytes, "${");
+}
+
+void put_content(json::object& to, const std::string& name, std::span<const std::uint8_t> content) {
+  const std::string bytes(content.begin(), content.end());
+  const bool is_text = is_plain_text(bytes);
+  to[is_text ? name : name + "Base64"] = is_text ? bytes : absl::Base64Escape(bytes);
+}
+
+json::value record_in_words(const formats::RecordView& record, std::int64_t batch_timestamp) {
+  json::object fields;
+  if (record.key) put_content(fields, "key", *record.key);
+  if (record.value) put_content(fields, "value", *record.value);
+  if (record.timestamp != batch_timestamp) fields["timestamp"] = record.timestamp;
+  json::array headers;
+  for (const auto& [name, value] : clients::copy_headers(record)) {
+    json::object& header = headers.emplace_back(json::object()).as_object();
+    put_content(header, "name", Slice::copy_of(name).bytes());
+    if (value) put_content(header, "value", Slice::copy_of(*value).bytes());
+  }
+  if (!headers.empty()) fields["headers"] = std::move(headers);
+  return fields.size() == 1 && fields.contains("value") ? fields.at("value") : json::value(fields);
+}
+
+// Returns nothing for what a broker refuses as malformed, because words would repair it.
+std::optional<json::object> batch_in_words(const Slice& bytes) {
+  const auto batches = formats::split_batches(bytes).batches;
+  if (batches.size() != 1 || batches.front().size() != bytes.size()) return std::nullopt;
+  const auto header = formats::parse_batch_header(bytes.bytes());
+  constexpr std::size_t kUnchecked_bytes = 21;
+  if (!header.ok() || header->control() ||
+      header->crc != formats::crc32c(bytes.bytes().subspan(kUnchecked_bytes)))
+    return std::nullopt;
+  const auto content = formats::BatchRecords::open(bytes, *header, kLargestBatchInWords_bytes);
+  if (!content.ok()) return std::nullopt;
+  json::array values;
+  formats::RecordReader reader(*header, content->bytes());
+  for (formats::RecordView record; reader.next(record);) {
+    if (record.offset_delta != std::ssize(values)) return std::nullopt;
+    values.push_back(record_in_words(record, header->base_timestamp));
+  }
+  if (values.empty() || std::ssize(values) != header->record_count) return std::nullopt;
+  json::object batch{{"values", std::move(values)}, {"timestamp", header->base_timestamp}};
+  if (header->has_producer_id()) {
+    batch["producerId"] = header->producer_id;
+    batch["producerEpoch"] = header->producer_epoch;
+    batch["baseSequence"] = header->base_sequence;
+  }
+  if (header->transactional()) batch["transactional"] = true;
+  if (header->codec_id() != 0)
+    batch["compression"] =
+        cluster::json_view(formats::codec_name(static_cast<formats::Codec>(header->codec_id())));
+  return batch;
+}
+
+void append_records(std::string& out, const SliceList& records) {
+  const Slice bytes = flatten(records);
+  const std::optional<json::object> words = batch_in_words(bytes);
+  out += words ? json::serialize(*words) : "\"" + absl::Base64Escape(std::string(bytes.text())) + "\"";
+}
+
+json::object fields_in_words(const schema::Table& table, const void* object, schema::Version version) {
+  return cluster::parse_answer(schema::to_text(table, object, version, {.records = &append_records}));
+}
+
+// An id must be there to get its name, and a reader looks for the others.
+bool is_telling(const std::string& name, const json::value& value) {
+  const bool is_sought = name == "committed" || name == "fetchOffset" || name == "committedOffset" ||
+                         absl::EndsWithIgnoreCase(name, "producerId") ||
+                         absl::EndsWithIgnoreCase(name, "producerEpoch");
+  return is_sought && value != -1;
+}
+
+void erase_defaults(json::object& fields, const schema::Table& table, schema::Version version) {
+  const json::object defaults = fields_in_words(table, table.defaults(), version);
+  for (const schema::Field& field : table.all()) {
+    const std::string name = schema::camel_name(field.name);
+    json::value* const value = fields.if_contains(name);
+    if (value == nullptr) continue;
+    if (defaults.contains(name) && *value == defaults.at(name) && !is_telling(name, *value)) {
+      fields = without(std::move(fields), name);
+    } else if (field.element != nullptr && value->is_object()) {
+      erase_defaults(value->get_object(), *field.element, version);
+    } else if (field.element != nullptr && value->is_array()) {
+      for (json::value& item : value->get_array()) erase_defaults(item.as_object(), *field.element, version);
+    }
+  }
+}
+
+void add_partition(kafka::FetchRequest& to, const std::string& topic, const Uuid& id,
+                   const kafka::FetchRequest::FetchPartition& partition) {
+  if (to.topics.empty() || to.topics.back().topic != topic || to.topics.back().topic_id != id) {
+    to.topics.emplace_back().topic = topic;
+    to.topics.back().topic_id = id;
+  }
+  to.topics.back().partitions.push_back(partition);
+}
+
+}  // namespace
+
+json::object without(json::object fields, std::string_view name) {
+  json::object rest;
+  for (auto& field : fields) {
+    if (cluster::key_of(field) != name) rest[field.key()] = std::move(field.value());
+  }
+  return rest;
+}
+
+json::object readable_body(const schema::Table& table, const void* object, schema::Version version) {
+  json::object fields = fields_in_words(table, object, version);
+  erase_defaults(fields, table, version);
+  return fields;
+}
+
+void FetchSession::take(const kafka::FetchRequest& request) {
+  if (request.session_epoch <= 0) partitions_.clear();
+  for (const auto& topic : request.forgotten_topics_data) {
+    for (const std::int32_t partition : topic.partitions)
+      partitions_.erase({topic.topic, topic.topic_id, partition});
+  }
+  for (const auto& topic : request.topics) {
+    for (const auto& one : topic.partitions) partitions_[{topic.topic, topic.topic_id, one.partition}] = one;
+  }
+  latest_ = request;
+  latest_.session_id = 0;
+  latest_.session_epoch = -1;
+  latest_.topics.clear();
+  latest_.forgotten_topics_data.clear();
+}
+
+kafka::FetchRequest FetchSession::whole() const {
+  kafka::FetchRequest request = latest_;
+  for (const auto& [key, partition] : partitions_)
+    add_partition(request, std::get<0>(key), std::get<1>(key), partition);
+  return request;
+}
+
+kafka::FetchRequest FetchSession::narrowed_to(kafka::FetchResponse& response) const {
+  kafka::FetchRequest request = latest_;
+  for (auto& topic : response.responses) {
+    std::erase_if(topic.partitions, [&](const kafka::FetchResponse::PartitionData& data) {
+      // A response may have both the name and the id of a topic, and a request has one of them.
+      auto asked = partitions_.find({topic.topic, Uuid(), data.partition_index});
+      if (asked == partitions_.end()) asked = partitions_.find({"", topic.topic_id, data.partition_index});
+      const bool is_empty =
+          data.error_code == kafka::ErrorCode::kNone && total_size(data.records.value_or(SliceList())) == 0;
+      if (is_empty || asked == partitions_.end()) return true;
+      add_partition(request, std::get<0>(asked->first), std::get<1>(asked->first), asked->second);
+      return false;
+    });
+  }
+  std::erase_if(response.responses, [](const auto& topic) { return topic.partitions.empty(); });
+  if (request.topics.empty()) request = whole();
+  request.max_wait_ms = request.min_bytes = 0;
+  return request;
+}
+
+}  // namespace wt::harness::convert

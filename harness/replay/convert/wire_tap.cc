@@ -1,0 +1,324 @@
+#include "harness/replay/convert/wire_tap.h"
+
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+
+#include "sim/clients/raw_pulsar_client.h"
+#include "sim/cluster/pulsar_json.h"
+#include "sim/controller/names.h"
+#include "sim/faults/points.h"
+#include "sim/kafka/server/rejections.h"
+#include "sim/kafka/wire/api.h"
+#include "sim/kafka/wire/messages/produce.h"
+#include "sim/kafka/wire/trace_text.h"
+#include "sim/pulsar/handlers/response_faults.h"
+
+namespace wt::harness::convert {
+namespace {
+
+bool contains_any(const std::string& text, std::initializer_list<const char*> parts) {
+  return std::ranges::any_of(parts, [&text](const char* part) { return absl::StrContains(text, part); });
+}
+
+bool only_reads(const std::string& api) {
+  return api != "ListOffsets" &&
+         contains_any(api, {"ApiVersions", "Metadata", "FindCoordinator", "Describe", "List", "LOOKUP",
+                            "METADATA", "GET_SCHEMA", "TOPIC", "STATS", "TC_CLIENT"});
+}
+
+json::object role_of(const kafka::SeenRequest& seen, const std::string& api) {
+  const bool is_for_leader = api == "Produce" || api == "Fetch" || api == "ListOffsets" ||
+                             api == "DeleteRecords" || api == "OffsetForLeaderEpoch";
+  if (is_for_leader && seen.partition >= 0 && !seen.topic.empty()) {
+    json::object role{{"topic", seen.topic}};
+    if (seen.partition != 0) role["partition"] = seen.partition;
+    return role;
+  }
+  if (is_for_leader || contains_any(api, {"FindCoordinator", "ShareFetch", "ShareAcknowledge", "Configs"}))
+    return {};
+  if (!seen.group.empty() && api != "AddOffsetsToTxn") return {{"group", seen.group}};
+  if (!seen.transactional_id.empty()) return {{"transaction", seen.transactional_id}};
+  return {};
+}
+
+// Returns by what a Pulsar response finds its command.
+std::string response_id(const pulsar::CommandFields& fields) {
+  if (fields.request_id) return std::to_string(*fields.request_id);
+  return absl::StrCat(fields.producer_id.value_or(0), ":", fields.sequence_id);
+}
+
+std::string link_key(const pulsar::CommandFields& fields) {
+  if (fields.producer_id) return "producer " + std::to_string(*fields.producer_id);
+  return fields.consumer_id ? "consumer " + std::to_string(*fields.consumer_id) : "";
+}
+
+// The process that these actions strike is not in the scenario, so only its connection remains.
+FaultAction action_on_connection(FaultAction action) {
+  if (action == FaultAction::kill_client) return FaultAction::close;
+  if (action == FaultAction::kill_client_after) return FaultAction::close_after;
+  return action == FaultAction::pause_client ? FaultAction::hold : action;
+}
+
+}  // namespace
+
+Moment WireTap::moment() {
+  return {draft_.next_sequence(), draft_.cluster().kernel().now()};
+}
+
+void WireTap::catch_up() {
+  draft_.catch_up();
+  const controller::ImagePtr image = draft_.cluster().image();
+  if (image == nullptr || image == image_) return;
+  image_ = image;
+  image->for_each_topic([this](const controller::TopicState& topic) {
+    if (topic_ids_.insert(topic.topic_id).second)
+      wire_.topic_ids.push_back({topic.name, topic.topic_id.text(), moment()});
+  });
+}
+
+std::size_t WireTap::link_for(Connection& connection, const std::string& key, Link link) {
+  const auto [known, is_new] = connection.links.try_emplace(key, wire_.links.size());
+  if (is_new) wire_.links.push_back(std::move(link));
+  return known->second;
+}
+
+// `id` is empty if no response will come.
+Exchange& WireTap::begin(Connection& connection, const std::string& id, Exchange exchange) {
+  exchange.asked = moment();
+  exchange.ended = moment();
+  exchange.only_reads = only_reads(exchange.api);
+  arriving_ = wire_.exchanges.size();
+  if (!id.empty()) connection.open[id] = *arriving_;
+  if (!exchange.only_reads && exchange.api != "Fetch" && exchange.api != "FLOW") {
+    working_ = arriving_;
+    passes_.clear();
+    for (const auto& state : draft_.cluster().rules().all()) passes_[state.id] = state.passes;
+  }
+  return wire_.exchanges.emplace_back(std::move(exchange));
+}
+
+void WireTap::give_up(Connection& connection) {
+  for (const auto& [id, index] : std::exchange(connection.open, {})) {
+    if (!wire_.exchanges[index].response) wire_.exchanges[index].ended = moment();
+  }
+}
+
+void WireTap::close(Connection& connection) {
+  give_up(connection);
+  for (const auto& [key, link] : connection.links) wire_.links[link].closed = moment();
+}
+
+void WireTap::finish() {
+  for (auto& [id, connection] : connections_) give_up(connection);
+}
+
+// --- Kafka ---
+
+void WireTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  kafka_.on_request(seen, body);
+  arriving_.reset();
+  if (!draft_.is_real(seen.connection)) return working_.reset();
+  const std::string api(kafka::find_api(seen.api_key)->name);
+  if (contains_any(api, {"Sasl", "Telemetry"})) return;
+  if (contains_any(api, {"Scram", "DelegationToken"})) {
+    wire_.notes.insert(api + " requests are left out, because they hold secrets.");
+    return;
+  }
+  catch_up();
+  Connection& connection = connections_[seen.connection];
+  give_up(connection);
+  const std::size_t link = link_for(connection, "", {.name = seen.client_id, .broker = seen.broker});
+  const auto* const produce = body.get<kafka::ProduceRequest>();
+  const bool has_response = produce == nullptr || produce->acks != 0;
+  Exchange& exchange =
+      begin(connection, has_response ? "request" : "",
+            {.link = link, .api = api, .version = seen.api_version, .role = role_of(seen, api)});
+  exchange.is_plain_write = seen.transactional_id.empty() && (produce != nullptr || api == "InitProducerId");
+  if (!has_response) exchange.response.emplace();
+  if (const auto* const fetch = body.get<kafka::FetchRequest>()) {
+    connection.fetches.take(*fetch);
+    const kafka::FetchRequest whole = connection.fetches.whole();
+    exchange.body = readable_body(body.table(), &whole, seen.api_version);
+  } else {
+    exchange.body = readable_body(body.table(), body.object(), seen.api_version);
+  }
+  if (api == "JoinGroup") wire_.links[link].session_timeout_ms = number_at(exchange.body, "sessionTimeoutMs");
+}
+
+Exchange* WireTap::open_request(ConnectionId connection) {
+  const auto known = connections_.find(connection);
+  if (known == connections_.end() || known->second.open.empty()) return nullptr;
+  return &wire_.exchanges[known->second.open.begin()->second];
+}
+
+// A Fetch changes nothing while it waits, so the scenario sends it when its response is ready.
+json::object WireTap::take_fetch(Exchange& exchange, ConnectionId connection,
+                                 const kafka::FetchResponse& response) {
+  kafka::FetchResponse narrow = response;
+  const kafka::FetchRequest request = connections_.at(connection).fetches.narrowed_to(narrow);
+  if (!exchange.is_struck) exchange.asked = moment();
+  const json::value wait_ms = member(exchange.body, "maxWaitMs");
+  const json::value min_bytes = member(exchange.body, "minBytes");
+  exchange.body = readable_body(kafka::FetchRequest::kTable, &request, exchange.version);
+  if (exchange.is_struck && !wait_ms.is_null()) exchange.body["maxWaitMs"] = wait_ms;
+  if (exchange.is_struck && !min_bytes.is_null()) exchange.body["minBytes"] = min_bytes;
+  return cluster::parse_answer(kafka::trace_text(kafka::FetchResponse::kTable, &narrow, exchange.version));
+}
+
+void WireTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  kafka_.on_result(seen, body);
+  answering_.reset();
+  Exchange* const exchange = open_request(seen.connection);
+  if (exchange == nullptr) return;
+  catch_up();
+  answering_ = exchange - wire_.exchanges.data();
+  if (const auto* const fetch = body.get<kafka::FetchResponse>())
+    take_fetch(*exchange, seen.connection, *fetch);
+}
+
+void WireTap::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  kafka_.on_answer(seen, body);
+  Exchange* const exchange = open_request(seen.connection);
+  if (exchange == nullptr) return;
+  const auto* const fetch = body.get<kafka::FetchResponse>();
+  exchange->response =
+      fetch != nullptr
+          ? take_fetch(*exchange, seen.connection, *fetch)
+          : cluster::parse_answer(kafka::trace_text(body.table(), body.object(), seen.api_version));
+  if (const auto code = kafka::first_error(body.table(), body.object()); code != kafka::ErrorCode::kNone)
+    exchange->error = kafka::error_name(code);
+  exchange->ended = moment();
+  connections_.at(seen.connection).open.clear();
+}
+
+// A broker that is busy with a request notices only afterwards that its client has left.
+void WireTap::on_input(const Entry& input) {
+  catch_up();
+  if (input.kind != EntryKind::half_close && input.kind != EntryKind::reset) return;
+  const Exchange* const waiting = open_request(input.connection);
+  if (waiting == nullptr || wire_.links[waiting->link].is_pulsar) return;
+  close(connections_.extract(input.connection).mapped());
+}
+
+// --- Pulsar ---
+
+void WireTap::on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
+  using pulsar::CommandType;
+  pulsar_.on_command(subject, frame);
+  arriving_.reset();
+  if (!draft_.is_real(subject.connection)) return working_.reset();
+  const pulsar::CommandFields& fields = subject.command;
+  json::object body = cluster::frame_to_json(frame);
+  const std::string api = text_at(body, "command");
+  if (api.empty() || fields.type == CommandType::connect || fields.type == CommandType::ping ||
+      fields.type == CommandType::pong || absl::StrContains(api, "AUTH"))
+    return;
+  catch_up();
+  body = without(std::move(body), "command");
+  std::string key = link_key(fields);
+  Link link{.name = "lookup", .is_pulsar = true, .broker = subject.broker};
+  if (!key.empty()) {
+    link.name = fields.consumer_id ? subject.subscription : "producer";
+    link.topic = fields.topic;
+  } else if (absl::StrContains(api, "TXN")) {
+    const auto coordinator = number_at<std::int32_t>(body, fields.txnid_most_bits ? "txnidMostBits" : "tcId");
+    key = link.topic = controller::partition_name(controller::kPulsarCoordinatorTopic, coordinator);
+    link.name = "transactions";
+  }
+  Connection& connection = connections_[subject.connection];
+  begin(connection, fields.has_response() ? response_id(fields) : "",
+        {.link = link_for(connection, key, std::move(link)),
+         .api = api,
+         .body = std::move(body),
+         .awaited = fields.has_response() ? "response" : ""});
+}
+
+void WireTap::on_sent(std::int32_t broker, std::uint64_t id, const SliceList& bytes) {
+  pulsar_.on_sent(broker, id, bytes);
+  const auto known = connections_.find(id);
+  const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(flatten(bytes).from(sizeof(std::uint32_t)));
+  const auto arrival = frame.ok() ? clients::arrival_of(*frame) : std::nullopt;
+  if (known == connections_.end() || !arrival) return;
+  Connection& connection = known->second;
+  const pulsar::CommandFields fields = pulsar::fields_of(*frame);
+  json::object response = cluster::frame_to_json(*frame);
+  catch_up();
+  Exchange unasked{.awaited = *arrival == clients::PulsarArrival::message ? "message" : "close"};
+  if (*arrival == clients::PulsarArrival::response) {
+    const auto open = connection.open.extract(response_id(fields));
+    if (!open) return;
+    Exchange& exchange = wire_.exchanges[open.mapped()];
+    if (!exchange.response) {
+      // A producer that waits for exclusive access gets a second response.
+      if (member(response, "producerReady") == false) connection.open[open.key()] = open.mapped();
+      exchange.error = text_at(response, "error");
+      exchange.response = std::move(response);
+      exchange.ended = moment();
+      return;
+    }
+    unasked = {.link = exchange.link, .awaited = "response"};
+  } else if (const auto link = connection.links.find(link_key(fields)); link != connection.links.end()) {
+    unasked.link = link->second;
+  } else {
+    return;
+  }
+  unasked.response = std::move(response);
+  unasked.asked = moment();
+  unasked.ended = moment();
+  wire_.exchanges.push_back(std::move(unasked));
+}
+
+// --- commands and faults ---
+
+void WireTap::on_call(std::string_view request) {
+  working_.reset();
+  const StatusOr<json::object> call = cluster::parse_object(request);
+  if (!call.ok() || text_at(*call, "do") != "expire_member") return;
+  if (!draft_.is_simulated(text_at(*call, "member"))) wire_.expiries.push_back({*call, moment()});
+}
+
+void WireTap::on_record(const TraceRecord& record) {
+  if (record.label->hash == ("fault.hit"_label).hash())
+    add_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
+  for (auto at = connections_.begin(); at != connections_.end();) {
+    const bool is_open = draft_.is_open(at->first);
+    if (!is_open) close(at->second);
+    at = is_open ? std::next(at) : connections_.erase(at);
+  }
+}
+
+std::optional<std::size_t> WireTap::struck_at(std::uint64_t point_hash) const {
+  if (point_hash == "kafka.request.received"_point.hash || point_hash == "pulsar.command.received"_point.hash)
+    return arriving_;
+  if (point_hash == "kafka.request.answered"_point.hash) return answering_;
+  if (!working_) return std::nullopt;
+  // The markers of a transaction follow its response.
+  const Exchange& latest = wire_.exchanges[*working_];
+  const bool is_busy = !latest.response || is_inside_write(point_hash);
+  return is_busy ? working_ : std::nullopt;
+}
+
+void WireTap::add_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
+  const auto state = draft_.cluster().rules().state(rule);
+  if (action == FaultAction::observe || !state) return;
+  Hit hit{rule, rule_for_one_hit(state->rule, state->hits, action_on_connection(action)),
+          struck_at(point_hash), moment()};
+  if (hit.exchange) {
+    Exchange& exchange = wire_.exchanges[*hit.exchange];
+    exchange.is_struck = true;
+    const Link& link = wire_.links[exchange.link];
+    const std::string& point = state->rule.point;
+    // The simulated client makes requests of its own to find its broker.
+    if (point.starts_with("kafka.request.") || point == "pulsar.command.received")
+      hit.call[link.is_pulsar ? "command" : "api"] = exchange.api;
+    const auto before = passes_.find(rule);
+    if (is_inside_write(point_hash) && before != passes_.end() && state->passes > before->second + 1)
+      hit.call["skip"] = state->passes - before->second - 1;
+    if (before != passes_.end()) before->second = state->passes;
+  }
+  wire_.hits.push_back(std::move(hit));
+}
+
+}  // namespace wt::harness::convert

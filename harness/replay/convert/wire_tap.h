@@ -1,0 +1,62 @@
+// Writes down the wire while a recording replays, and passes all that it sees on to the translating watchers.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "harness/replay/convert/draft.h"
+#include "harness/replay/convert/request_bodies.h"
+#include "harness/replay/convert/wire.h"
+
+namespace wt::harness::convert {
+
+class WireTap final : public kafka::RequestWatcher, public pulsar::CommandWatcher {
+ public:
+  WireTap(Draft& draft, Wire& wire, kafka::RequestWatcher& kafka, pulsar::CommandWatcher& pulsar)
+      : draft_(draft), wire_(wire), kafka_(kafka), pulsar_(pulsar) {}
+
+  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
+  void on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& bytes) override;
+  void on_input(const Entry& input);
+  void on_call(std::string_view request);
+  void on_record(const TraceRecord& record);
+  void finish();
+
+ private:
+  struct Connection {
+    std::map<std::string, std::size_t> links;
+    // The exchanges that wait for a response. Kafka has one at a time, and Pulsar's go by their ids.
+    std::map<std::string, std::size_t> open;
+    FetchSession fetches;
+  };
+
+  Moment moment();
+  void catch_up();
+  std::size_t link_for(Connection& connection, const std::string& key, Link link);
+  Exchange& begin(Connection& connection, const std::string& id, Exchange exchange);
+  Exchange* open_request(ConnectionId connection);
+  json::object take_fetch(Exchange& exchange, ConnectionId connection, const kafka::FetchResponse& response);
+  void give_up(Connection& connection);
+  void close(Connection& connection);
+  std::optional<std::size_t> struck_at(std::uint64_t point_hash) const;
+  void add_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
+
+  Draft& draft_;
+  Wire& wire_;
+  kafka::RequestWatcher& kafka_;
+  pulsar::CommandWatcher& pulsar_;
+  std::map<ConnectionId, Connection> connections_;
+  std::optional<std::size_t> arriving_;     // The latest request, if it is of a real client.
+  std::optional<std::size_t> answering_;    // The same for the latest one whose response is ready.
+  std::optional<std::size_t> working_;      // The latest one that may have changed something.
+  std::map<RuleId, std::uint64_t> passes_;  // Those of each rule before `working_`.
+  controller::ImagePtr image_;
+  std::set<Uuid> topic_ids_;
+};
+
+}  // namespace wt::harness::convert
