@@ -36,6 +36,18 @@ class EnvFiles(ProgramTest):
             with self.subTest(written):
                 self.assertEqual((value, ""), (self.cluster_id(f"CLUSTER_ID={written}"), self.log()))
 
+    def test_a_path_of_windows_is_refused_only_in_a_properties_file(self):
+        for written, value in (
+            (r"C:\users\tom", r"C:\users\tom"),
+            (r'"C:\users"', r"C:\users"),
+            (r"a # in C:\users", "a"),
+            (r"\u0041", "A"),
+        ):
+            with self.subTest(written):
+                self.assertEqual((value, ""), (self.cluster_id(f"CLUSTER_ID={written}"), self.log()))
+        self.assertIn("read as a broker.conf", self.start("a.env", "clusterName=west\nHOME=C:\\users"))
+        self.assertIn("line 2: \\u must", self.start("a.properties", "node.id=1\nlog.dirs=C:\\users", code=2))
+
     def test_a_name_alone_takes_the_environments_value(self):
         with mock.patch.dict(os.environ, CLUSTER_ID="shop"):
             self.assertEqual("shop", self.cluster_id("CLUSTER_ID"))

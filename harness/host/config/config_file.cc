@@ -20,6 +20,9 @@ constexpr std::size_t kMostHints = 100;
 
 using NamedProperty = std::pair<std::string, Property>;
 
+// Compose has no escapes outside quotes, so the paths of Windows occur in env files as they are.
+enum class Backslashes : std::uint8_t { always_escape, may_be_in_paths };
+
 Status bad_config_file(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
@@ -46,7 +49,7 @@ void append_utf8(std::uint32_t code, std::string& out) {
 }
 
 // The name ends at the first '=', ':' or blank that is not escaped.
-StatusOr<NamedProperty> parse_property(std::string_view text, std::uint64_t line) {
+StatusOr<NamedProperty> parse_property(std::string_view text, std::uint64_t line, Backslashes backslashes) {
   const std::size_t whole_size = text.size();
   // Every item of a compose file's list would have the name "-", and the cluster would start without them.
   if (text.starts_with("- ") && text.find('=') != std::string_view::npos) text = after_blanks(text.substr(2));
@@ -64,14 +67,15 @@ StatusOr<NamedProperty> parse_property(std::string_view text, std::uint64_t line
   if (rest.starts_with('=') || rest.starts_with(':')) rest = after_blanks(rest.substr(1));
   const StatusOr<std::string> name = unescape_property(text.substr(0, end));
   const StatusOr<std::string> value = unescape_property(rest);
-  if (!name.ok() || !value.ok()) {
+  if (backslashes == Backslashes::always_escape && (!name.ok() || !value.ok())) {
     const Status& problem = name.ok() ? value.status() : name.status();
     return bad_config_file("line " + std::to_string(line) + ": " + std::string(message_of(problem)));
   }
-  return NamedProperty(*name, {.value = *value,
-                               .line = line,
-                               .written = has_value ? std::optional<std::string>(rest) : std::nullopt,
-                               .is_exported = text.size() < whole_size});
+  return NamedProperty(name.value_or(std::string(text.substr(0, end))),
+                       {.value = value.value_or(std::string(rest)),
+                        .line = line,
+                        .written = has_value ? std::optional<std::string>(rest) : std::nullopt,
+                        .is_exported = text.size() < whole_size});
 }
 
 StatusOr<std::vector<std::string>> read_config_lines(std::istream& input) {
@@ -95,7 +99,8 @@ bool find_property(const std::vector<std::string>& lines, std::size_t& next) {
   return false;
 }
 
-StatusOr<NamedProperty> take_property(const std::vector<std::string>& lines, std::size_t& next) {
+StatusOr<NamedProperty> take_property(const std::vector<std::string>& lines, std::size_t& next,
+                                      Backslashes backslashes) {
   const std::size_t first_line = next + 1;
   std::string joined;
   while (next < lines.size()) {
@@ -104,13 +109,14 @@ StatusOr<NamedProperty> take_property(const std::vector<std::string>& lines, std
     if (!is_continued(text)) break;
     joined.pop_back();
   }
-  return parse_property(joined, first_line);
+  return parse_property(joined, first_line, backslashes);
 }
 
-StatusOr<std::map<std::string, Property>> properties_in(const std::vector<std::string>& lines) {
+StatusOr<std::map<std::string, Property>> properties_in(const std::vector<std::string>& lines,
+                                                        Backslashes backslashes) {
   std::map<std::string, Property> properties;
   for (std::size_t next = 0; find_property(lines, next);) {
-    StatusOr<NamedProperty> one = take_property(lines, next);
+    StatusOr<NamedProperty> one = take_property(lines, next, backslashes);
     if (!one.ok()) return one.status();
     properties[one->first] = std::move(one->second);
   }
@@ -149,11 +155,14 @@ Variables variables_among(const std::map<std::string, Property>& properties) {
 
 enum class ConfigKind : std::uint8_t { properties, env_file, ambiguous };
 
+bool is_named_env_file(std::string_view path) {
+  return path.ends_with(".env") || path.substr(path.find_last_of("/\\") + 1).starts_with(".env");
+}
+
 // Pulsar's image takes settings under their own names, so its env file can look just like a broker.conf.
 ConfigKind config_kind_of(std::string_view path, const std::map<std::string, Property>& properties) {
   if (configures_image(variables_among(properties))) return ConfigKind::env_file;
-  const bool has_env_name =
-      path.ends_with(".env") || path.substr(path.find_last_of("/\\") + 1).starts_with(".env");
+  const bool has_env_name = is_named_env_file(path);
   bool has_pulsar_setting = false;
   bool has_kafka_config = false;
   bool has_env_syntax = false;
@@ -218,7 +227,7 @@ StatusOr<std::string> unescape_property(std::string_view text) {
 StatusOr<std::map<std::string, Property>> read_properties(std::istream& input) {
   const StatusOr<std::vector<std::string>> lines = read_config_lines(input);
   if (!lines.ok()) return lines.status();
-  return properties_in(*lines);
+  return properties_in(*lines, Backslashes::always_escape);
 }
 
 StatusOr<std::map<std::string, Property>> read_env_file(const std::vector<std::string>& lines,
@@ -227,7 +236,7 @@ StatusOr<std::map<std::string, Property>> read_env_file(const std::vector<std::s
   std::map<std::string, Property> properties;
   EnvValues values(std::move(environment));
   for (std::size_t next = 0; find_property(lines, next);) {
-    StatusOr<NamedProperty> one = take_property(lines, next);
+    StatusOr<NamedProperty> one = take_property(lines, next, Backslashes::may_be_in_paths);
     if (!one.ok()) return one.status();
     auto& [name, property] = *one;
     // A Kafka config among the variables stays a property.
@@ -252,13 +261,17 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   if (const Status opened = open_text_file(path, file); !opened.ok()) return unreadable(opened);
   const StatusOr<std::vector<std::string>> lines = read_config_lines(file);
   if (!lines.ok()) return unreadable(lines.status());
-  StatusOr<std::map<std::string, Property>> properties = properties_in(*lines);
+  StatusOr<std::map<std::string, Property>> properties = properties_in(*lines, Backslashes::may_be_in_paths);
   if (!properties.ok()) return unreadable(properties.status());
   if (properties->empty())
     options.cluster.warnings[path] = printable("The file '" + path + "' has no settings.");
   const ConfigKind kind = config_kind_of(path, *properties);
   std::vector<std::string> notes;
-  if (kind == ConfigKind::env_file) properties = read_env_file(*lines, own_environment(), notes);
+  if (kind == ConfigKind::env_file) {
+    properties = read_env_file(*lines, own_environment(), notes);
+  } else if (!is_named_env_file(path)) {
+    properties = properties_in(*lines, Backslashes::always_escape);
+  }
   if (!properties.ok()) return unreadable(properties.status());
   if (kind == ConfigKind::ambiguous)
     notes.emplace_back(
