@@ -48,6 +48,12 @@ class EnvFiles(ProgramTest):
         self.assertIn("read as a broker.conf", self.start("a.env", "clusterName=west\nHOME=C:\\users"))
         self.assertIn("line 2: \\u must", self.start("a.properties", "node.id=1\nlog.dirs=C:\\users", code=2))
 
+    def test_a_folder_with_a_last_backslash_swallows_no_setting(self):
+        self.assertEqual("west", self.cluster_id("KAFKA_NUM_PARTITIONS=2 # not in C:\\", "CLUSTER_ID=west"))
+        self.assertNotIn("is unknown", self.start("a", "DATA=C:\\kafka\\\nCLUSTER_ID=west"))
+        self.assertEqual("aB=b", self.cluster_id("CLUSTER_ID=a\\", "B=b"))
+        self.assertIn("broker.conf:2: CLUSTER_ID continues after a backslash", self.log())
+
     def test_a_name_alone_takes_the_environments_value(self):
         with mock.patch.dict(os.environ, CLUSTER_ID="shop"):
             self.assertEqual("shop", self.cluster_id("CLUSTER_ID"))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <fstream>
+#include <span>
 #include <string_view>
 
 #include "harness/core/journal/text_file.h"
@@ -99,6 +100,12 @@ bool find_property(const std::vector<std::string>& lines, std::size_t& next) {
   return false;
 }
 
+// Returns the name to which this line alone would assign, or an empty text.
+std::string name_assigned_by(std::string_view line) {
+  const StatusOr<NamedProperty> one = parse_property(after_blanks(line), 0, Backslashes::may_be_in_paths);
+  return one.ok() && line.find(one->first + "=") != std::string_view::npos ? one->first : "";
+}
+
 StatusOr<NamedProperty> take_property(const std::vector<std::string>& lines, std::size_t& next,
                                       Backslashes backslashes) {
   const std::size_t first_line = next + 1;
@@ -107,6 +114,10 @@ StatusOr<NamedProperty> take_property(const std::vector<std::string>& lines, std
     const std::string_view text = after_blanks(lines[next++]);
     joined += text;
     if (!is_continued(text)) break;
+    // A folder's last backslash must not swallow the setting below it.
+    if (backslashes == Backslashes::may_be_in_paths && next < lines.size() &&
+        configures_image({{name_assigned_by(lines[next]), ""}}))
+      break;
     joined.pop_back();
   }
   return parse_property(joined, first_line, backslashes);
@@ -239,13 +250,21 @@ StatusOr<std::map<std::string, Property>> read_env_file(const std::vector<std::s
     StatusOr<NamedProperty> one = take_property(lines, next, Backslashes::may_be_in_paths);
     if (!one.ok()) return one.status();
     auto& [name, property] = *one;
+    const auto note = [&notes, &one](const std::string& clause) {
+      if (notes.size() < kMostHints)
+        notes.push_back(std::to_string(one->second.line) + ": " + shortened(one->first, 100) + " " + clause);
+    };
+    // Such a line may also be the rest of a value, as CN=shop is of a principal.
+    if (!begins_with_quote(property.value) &&
+        std::ranges::any_of(std::span(lines).first(next).subspan(static_cast<std::size_t>(property.line)),
+                            [](const std::string& line) { return is_variable_name(name_assigned_by(line)); }))
+      note("continues after a backslash with a line that Compose reads as another variable");
     // A Kafka config among the variables stays a property.
     if (is_variable_name(name) || name.find('.') == std::string::npos) {
       if (property.written) take_quoted_lines(lines, next, *property.written);
       StatusOr<EnvValue> value = values.read(name, property.written);
       if (!value.ok()) return value.status();
-      if (!value->doubt.empty() && notes.size() < kMostHints)
-        notes.push_back(std::to_string(property.line) + ": " + shortened(name, 100) + " " + value->doubt);
+      if (!value->doubt.empty()) note(value->doubt);
       property.value = std::move(value->text);
     }
     properties[name] = std::move(property);
