@@ -284,7 +284,10 @@ setup_for_users() {
       die "CXX names '$CXX', but Wavetank needs g++ 12, clang 14 or a later one; unset CXX to have one chosen"
     if system_provides "$1" "$2"; then return; fi
   fi
-  use_environment "$prefix" || die "nothing was compiled, because these are missing: $(names_of "$(unmet_needs $2)").
+  if use_environment "$prefix"; then return; fi
+  [ ! -f "$prefix/.packages" ] || die "nothing was compiled, because environment.yml has changed since its packages were installed.
+Put micromamba, mamba or conda on PATH, or delete $prefix to take the system's packages."
+  die "nothing was compiled, because these are missing: $(names_of "$(unmet_needs $2)").
 Install them, or install micromamba, mamba or conda, with which ./dev takes them from conda-forge without root.
 If CMake can find them elsewhere, set WT_SKIP_SETUP=1."
 }

@@ -106,6 +106,14 @@ class Machine(unittest.TestCase):
             )
             self.assertNotRegex(self.dev_run(), "ran |dev: ")
 
+    def test_an_outdated_environment_without_conda_is_named(self):
+        self.machine(APT | {"micromamba": CONDA})
+        self.dev_run()
+        (self.play / "micromamba").unlink()
+        self.dev_run()
+        (self.play / "conda-forge/.packages").write_text("of an earlier environment.yml")
+        self.assertRegex(self.dev_run(code=1), r"environment.yml has changed.*\n.* delete \S+/conda-forge")
+
     def test_a_system_without_archives_and_dpkg_gets_the_other_packages(self):
         self.machine(DNF | dict.fromkeys(("node", "npm", "javac", "mvn"), ""))
         self.assertRegex(
