@@ -19,9 +19,10 @@ packages_extended="mariadb-server-core mariadb-client-core qemu-system-x86 busyb
 
 has() { command -v "$1" >/dev/null; }
 
+# Fedora offers apt and dpkg as tools, and Debian offers dnf. Only on Debian does dpkg know its own package.
 package_manager() {
   if is_mac; then echo brew
-  elif has apt-get && has dpkg-query; then echo apt
+  elif has apt-get && has dpkg-query && { ! has dnf || dpkg-query -W dpkg >/dev/null 2>&1; }; then echo apt
   elif has dnf; then echo dnf
   fi
 }

@@ -82,6 +82,12 @@ class Machine(unittest.TestCase):
             self.assertIn(f" install {package}\n", self.hint())
             self.assertRegex(self.dev_run(), rf"ran \S+ install .* {package}\s")
 
+    def test_apt_as_a_tool_on_fedora_is_not_its_package_manager(self):
+        for dpkg_query, package in (("exit 1", "boost-devel"), ("", "libboost-dev")):
+            self.machine(DNF | APT | {"dpkg-query": dpkg_query}, offers="libboost-dev 1.83")
+            self.assertIn(f" install {package}\n", self.hint())
+            self.assertRegex(self.dev_run(), rf"ran \S+ install .* {package}\s")
+
     def hint(self):
         script = self.play / "hint.cmake"
         script.write_text(
