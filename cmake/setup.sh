@@ -61,15 +61,15 @@ suitable_compiler() {
   done
 }
 
-# is_there PROBE MINIMUM COMPILER
+# is_there PROBE MINIMUM COMPILER: without a suitable compiler, an older one can still look for headers.
 is_there() {
   local said
   case "$1" in
     c++) [ -n "$3" ] ;;
     *.pc) said=$(pkg-config --modversion "${1%.pc}" 2>/dev/null) && at_least "$2" "$said" ;;
     *.py) python3 -c "import ${1%.py}" 2>/dev/null ;;
-    boost/*) said=$(preprocess "$3" "#include <$1>" BOOST_LIB_VERSION) && at_least "$2" "${said//_/.}" ;;
-    *.h | *.hpp) preprocess "$3" "#if !__has_include(<$1>)" '#error' '#endif' >/dev/null ;;
+    boost/*) said=$(preprocess "${3:-c++}" "#include <$1>" BOOST_LIB_VERSION) && at_least "$2" "${said//_/.}" ;;
+    *.h | *.hpp) preprocess "${3:-c++}" "#if !__has_include(<$1>)" '#error' '#endif' >/dev/null ;;
     *) has "$1" && { [ "$2" = - ] || at_least "$2" "$("$1" --version 2>/dev/null)"; } ;;
   esac
 }

@@ -72,6 +72,11 @@ class Machine(unittest.TestCase):
         self.assertIn("-DWT_WERROR=OFF -DCMAKE_CXX_COMPILER=g++ -DCMAKE_C_COMPILER=gcc ", said)
         self.assertIn("CXX names 'clang++-19'", self.dev_run(code=1, CXX="clang++-19"))
 
+    def test_an_old_compiler_hides_no_library(self):
+        old = 'case "$(cat)" in *__GNUC__*) exit 1 ;; *BOOST*) cat "$PLAY/boost" ;; esac'
+        self.machine({"g++": old, "c++": old}, boost="1_85")
+        self.assertIn("missing: g++ 12 or later.", self.dev_run(code=1))
+
     def test_the_first_package_that_is_new_enough_is_installed_and_hinted(self):
         for manager, offers, package in (
             (APT, "libboost-dev 1.83.0.2+b2", "libboost-dev"),
