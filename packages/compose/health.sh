@@ -27,6 +27,13 @@ describe_topic() {
   done <<<"$partitions"
 }
 
+# Kafka takes the name after --topic as a pattern.
+list_topics() {
+  local pattern='.*'
+  [[ ! " $*" =~ \ --topic[\ =]([^ ]+) ]] || pattern="${BASH_REMATCH[1]//,/|}"
+  values topics name | { grep -xE -- "$pattern" || true; }
+}
+
 create_or_describe() {
   local given=("$@") action="" topic="" fields="" configs="" may_exist="" topics
   while [ $# -gt 0 ]; do
@@ -61,7 +68,7 @@ describe_quorum() {
 }
 
 case "${tool%.sh} $* " in
-  "kafka-topics"*" --list "*) values topics name ;;
+  "kafka-topics"*" --list "*) list_topics "$@" ;;
   "kafka-topics "*) create_or_describe "$@" ;;
   "kafka-metadata-quorum"*" describe --status "*) describe_quorum ;;
   "kafka-broker-api-versions "* | "cub kafka-ready "*) values addresses address ;;

@@ -16,6 +16,7 @@ _MUST_FAIL = {
     "kafka": [
         "nc -z localhost 9094",
         "kafka-topics --describe --topic absent",
+        "kafka-topics --list --topic absent | grep .",
         "kafka-topics --create --topic up",
         "kafka-topics --create --topic wide --replication-factor 2",
         "kafka-topics --delete --topic up",
@@ -29,6 +30,7 @@ _MUST_FAIL = {
 _OTHER_STARTS = (
     ("/entrypoint.sh /run.sh --brokers 3 --topic orders", "/opt/kafka/bin/kafka-topics.sh --list", "orders"),
     ("/run.sh --topic orders", "kafka-topics --describe --topic orders", "Replicas: 1\tIsr"),
+    ("/run.sh --topic orders", "kafka-topics --list --topic=ord.*", "orders"),
     ("/etc/confluent/docker/run", "kafka-cluster cluster-id", "Cluster ID: shop"),
     (
         "env PULSAR_PREFIX_clusterName=west bin/pulsar standalone -a broker",
