@@ -43,7 +43,7 @@ def readme(is_fedora):
     if is_fedora:
         install = install.partition("sudo apt")[0] + commands_of(ROOT / "docs/reference/systems.md", "Fedora")
         headings = [one for one in headings if "-lrapidcheck" not in section_of(README, one)]
-        print("The sample with RapidCheck is left out, because Fedora has no package of it.")
+        print("The samples of campaigns are left out, because one needs RapidCheck, of which Fedora has no package.")
     linked = " ".join(path for _, path in re.findall(r"\[([\w.]+)\]\((examples/\S+/\1)\)", text))
     steps = [
         install,
