@@ -209,6 +209,8 @@ class Pairs(Search):
     def test_each_bug_shrinks_to_one_rule_that_fails_when_pasted(self):
         findings = self.search([*self.pytest, "-k", "bug"], code=1)["findings"]
         self.assertEqual(len({one["topic"] for one in findings if len(one["rules"]) == 1}), 5)
+        for line in re.findall(r"Repeat: +(.*)\n +Rule:", self.said):
+            self.assertIn("AssertionError", self.outside("bash", "-c", line, code=1).stdout)
         for test, rule in re.findall(r"--only '(\S+): .*\n +Rule: +(.*)\n(?! +Rule)", self.said):
             self.write({"test_pairs.py": self.source.replace("wavetank.any_faults()", rule)})
             self.assertIn("AssertionError", self.inside([*self.pytest, test], code=1).stdout)
@@ -238,6 +240,32 @@ class Pairs(Search):
         self.assertEqual([run["verdict"] for run in runs],
                          ["allowed", "test-fails", "redelivered", "test-fails", "not-judged"])
         self.assertIn("high watermark as the low one", runs[-1]["known_defect"])
+
+    def test_cluster_with_sasl_and_acls_is_searched(self):
+        self.write({"test_pairs.py": textwrap.dedent("""
+            import pytest
+            from confluent_kafka import KafkaError, Producer, admin
+            @pytest.mark.parametrize("idempotent", [False, True], ids=["bug", "twin"])
+            @pytest.mark.wavetank(topics=["orders", "wages"], arguments=[
+                "--security-protocol=SASL_PLAINTEXT", "--sasl-user=admin:secret", "--sasl-user=shop:secret",
+                "--set=authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "--set=super.users=User:admin"])
+            def test_order(wavetank, idempotent):
+                grant = admin.AclBinding("topic", "orders", "literal", "User:shop", "*", "write", "allow")
+                owner = admin.AdminClient(wavetank.client_config())
+                owner.create_acls([grant])[grant].result()
+                wavetank.any_faults()
+                shop = Producer({**wavetank.client_config(), "sasl.username": "shop", "enable.idempotence": idempotent})
+                errors = {}
+                for topic in ("orders", "wages"):
+                    shop.produce(topic, "tea", on_delivery=lambda error, sent: errors.update({sent.topic(): error}))
+                    shop.flush()
+                assert errors["wages"].code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
+                assert errors["orders"] or len(wavetank.records("orders")) == 1
+        """)})
+        runs = self.search(self.pytest, "--only=crash broker at Produce #1", code=1)["runs"]
+        self.assertEqual([run["verdict"] for run in runs], ["test-fails", "passed"])
+        self.assertIn("duplicate", self.said)
 
 
 if __name__ == "__main__":
