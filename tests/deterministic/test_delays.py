@@ -261,6 +261,18 @@ class Frameworks(Delays):
         self.assertRegex(self.sweep([*SERVE, "--", "./shop"], code=None, seeds=40),
                          "Shop.hasty fails if .*Shop.hasty hangs.*Shop.patient fails if .*Shop.patient crashes")
 
+    def test_each_race_of_a_test_has_its_own_explanation(self):
+        self.write({"test_shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent("""
+            def test_orders():
+                assert took_ms() < 200, "first" + " order"
+                assert took_ms() < 700, "second" + " order"
+        """)})
+        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        words = self.sweep([*SERVE, "--", python_with_pytest(), "-m", "pytest"], code=1, seeds=24)
+        self.assertRegex(words, r"passes at [12]\d\d ms\. \S+ fails at \S+ AssertionError: first order"
+                                r".*passes at [67]\d\d ms\. \S+ fails at \S+ AssertionError: second order")
+        self.assertRegex(words, r"Smallest delay Failed in Test 2\d\d ms \d+ of 24 \S+test_orders$")
+
     def test_pause_in_one_test_that_fails_another_is_named(self):
         self.write({"test_shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent("""
             times = []

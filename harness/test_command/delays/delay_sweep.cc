@@ -4,6 +4,7 @@
 #include <absl/strings/str_format.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 
 #include "harness/core/timeline/text.h"
@@ -22,7 +23,8 @@ namespace {
 
 constexpr std::int64_t kUnexplained = INT64_MAX;
 
-struct FlakyTest {
+// The failures of one test at one place.
+struct Race {
   Failure mildest;
   std::int64_t longest_ms = INT64_MAX;  // of the test's own pauses in that failure
   std::int64_t failures = 0;
@@ -33,6 +35,39 @@ struct FlakyTest {
                        : kUnexplained;
   }
 };
+
+struct FlakyTest {
+  std::map<std::string, Race> races;  // by place
+  std::int64_t failures = 0;
+
+  std::int64_t delay_ms() const {
+    std::int64_t smallest_ms = kUnexplained;
+    for (const auto& [place, race] : races) smallest_ms = std::min(smallest_ms, race.delay_ms());
+    return smallest_ms;
+  }
+};
+
+// Each test has its most frequent race explained before any has a second one.
+std::vector<Race*> races_to_explain(std::map<std::string, FlakyTest>& tests) {
+  constexpr std::size_t kMaxExplained = 20;
+  constexpr std::size_t kMaxOfOneTest = 4;
+  std::array<std::vector<Race*>, kMaxOfOneTest> by_rank;
+  for (auto& [name, flaky] : tests) {
+    std::vector<Race*> own;
+    own.reserve(flaky.races.size());
+    for (auto& [place, race] : flaky.races) own.push_back(&race);
+    std::ranges::stable_sort(own, std::greater(), &Race::failures);
+    for (std::size_t rank = 0; rank < std::min(own.size(), kMaxOfOneTest); ++rank)
+      by_rank.at(rank).push_back(own[rank]);
+  }
+  std::vector<Race*> races;
+  for (std::vector<Race*>& equals : by_rank) {
+    std::ranges::stable_sort(equals, std::greater(), &Race::failures);
+    races.insert(races.end(), equals.begin(), equals.end());
+  }
+  races.resize(std::min(races.size(), kMaxExplained));
+  return races;
+}
 
 // Its seed is the same for all sweeps, so that a seed has the same pauses alone and among others.
 WholeRun run_calmly(const TestRun& run) {
@@ -61,8 +96,8 @@ class DelaySweep {
   void warn_of_gaps(const WholeRun& whole);
   // Returns the exit code.
   int conclude();
-  void explain_all(const std::vector<FlakyTest*>& tests, std::size_t jobs) const;
-  void print_table(const std::vector<FlakyTest*>& tests) const;
+  void explain_all(const std::vector<Race*>& races, std::size_t jobs) const;
+  void print_table() const;
 
   const TestRun run_;
   const WholeRun calm_ = run_calmly(run_);
@@ -116,9 +151,11 @@ void DelaySweep::count_endings(const WholeRun& whole) {
     FlakyTest& flaky = flaky_[name];
     if (++flaky.failures == 1 && !name.empty() && failed_seeds_ > 0)
       tell_user(absl::StrCat(name, " fails under seed ", whole.run().seed, "."));
-    if (longest_ms >= flaky.longest_ms) continue;
-    flaky.mildest = {name, whole.run().seed, fired};
-    flaky.longest_ms = longest_ms;
+    Race& race = flaky.races[place_of(ending)];
+    ++race.failures;
+    if (longest_ms >= race.longest_ms) continue;
+    race.mildest = {name, place_of(ending), whole.run().seed, fired};
+    race.longest_ms = longest_ms;
   }
 }
 
@@ -200,11 +237,11 @@ int DelaySweep::run_one() {
   return conclude();
 }
 
-void DelaySweep::explain_all(const std::vector<FlakyTest*>& tests, std::size_t jobs) const {
+void DelaySweep::explain_all(const std::vector<Race*>& races, std::size_t jobs) const {
   const auto work = [&](const WorkerPool::Value& index) -> WorkerPool::Value {
     try {
       const search::Outcome outcome =
-          explain(tests.at(index.to_number<std::size_t>())->mildest, calm_, limit_ns_);
+          explain(races.at(index.to_number<std::size_t>())->mildest, calm_, limit_ns_);
       cluster::json::object result = search::outcome_to_json(outcome);
       result["details"] = outcome.details;
       return result;
@@ -214,25 +251,31 @@ void DelaySweep::explain_all(const std::vector<FlakyTest*>& tests, std::size_t j
     }
   };
   WorkerPool pool(work, WorkerPool::Lifetime::one_request);
-  for (std::size_t next = 0; ending_signal() == 0 && (next < tests.size() || pool.busy() > 0);) {
-    if (next < tests.size() && pool.busy() < jobs) {
-      const Failure& failure = tests[next]->mildest;
+  for (std::size_t next = 0; ending_signal() == 0 && (next < races.size() || pool.busy() > 0);) {
+    if (next < races.size() && pool.busy() < jobs) {
+      const Failure& failure = races[next]->mildest;
       tell_user(absl::StrCat("Looking for the reason why ",
-                             failure.test.empty() ? "the command" : failure.test, " fails."));
+                             failure.test.empty() ? "the command" : failure.test, " fails",
+                             failure.place.empty() ? "" : " at ", printable(failure.place), "."));
       if (!pool.start(next, next)) process::throw_system_problem("starting a process", errno);
       ++next;
     } else if (const std::optional<WorkerPool::Done> done = pool.wait(); done && done->result.is_object()) {
-      tests[done->id]->explanation.emplace(search::outcome_from_json(done->result)).details =
+      races[done->id]->explanation.emplace(search::outcome_from_json(done->result)).details =
           done->result.at("details").as_object();
     }
   }
 }
 
-void DelaySweep::print_table(const std::vector<FlakyTest*>& tests) const {
+void DelaySweep::print_table() const {
+  std::vector<const FlakyTest*> tests;
+  tests.reserve(flaky_.size());
+  for (const auto& [name, flaky] : flaky_) tests.push_back(&flaky);
+  std::ranges::stable_sort(tests, std::greater(), &FlakyTest::failures);
+  std::ranges::stable_sort(tests, {}, &FlakyTest::delay_ms);
   std::string text = absl::StrCat("\n", failed_seeds_, " of ", counted(seeds_, "seed"), " failed.\n\n");
   absl::StrAppendFormat(&text, "%14s  %16s  %s\n", "Smallest delay", "Failed in", "Test");
   for (const FlakyTest* flaky : tests) {
-    const std::string& name = flaky->mildest.test;
+    const std::string& name = flaky->races.begin()->second.mildest.test;
     const std::int64_t delay_ms = flaky->delay_ms();
     absl::StrAppendFormat(
         &text, "%14s  %16s  %s\n",
@@ -244,27 +287,21 @@ void DelaySweep::print_table(const std::vector<FlakyTest*>& tests) const {
 }
 
 void DelaySweep::report(std::size_t jobs) {
-  constexpr std::size_t kMaxExplained = 20;
-  std::vector<FlakyTest*> tests;
-  tests.reserve(flaky_.size());
-  for (auto& [name, flaky] : flaky_) tests.push_back(&flaky);
-  if (tests.empty() || !run_.debugger.empty()) return;
-  std::ranges::stable_sort(tests, std::greater(), &FlakyTest::failures);
-  explain_all(
-      {tests.begin(), tests.begin() + static_cast<std::ptrdiff_t>(std::min(tests.size(), kMaxExplained))},
-      jobs);
-  std::ranges::stable_sort(tests, {}, &FlakyTest::delay_ms);
-  for (const FlakyTest* flaky : tests) {
-    if (!flaky->explanation) continue;
-    const RepeatLine repeat(run_.sibling(flaky->mildest.seed, "repeat"));
+  if (flaky_.empty() || !run_.debugger.empty()) return;
+  std::vector<Race*> races = races_to_explain(flaky_);
+  explain_all(races, jobs);
+  std::ranges::stable_sort(races, {}, &Race::delay_ms);
+  for (const Race* race : races) {
+    if (!race->explanation) continue;
+    const RepeatLine repeat(run_.sibling(race->mildest.seed, "repeat"));
     search::Summary summary;
     summary.virtual_time = true;
     summary.repeat_head = repeat.head;
     summary.repeat_tail = repeat.tail;
     write_whole(STDOUT_FILENO,
-                "\n" + search::finding_text({.example = *flaky->explanation, .confirmed = true}, summary));
+                "\n" + search::finding_text({.example = *race->explanation, .confirmed = true}, summary));
   }
-  if (has_table_) print_table(tests);
+  if (has_table_) print_table();
 }
 
 }  // namespace

@@ -78,7 +78,8 @@ AloneRun Explainer::perform(const Trial& trial) const {
 bool Explainer::fails(Trial trial) {
   ++runs_;
   AloneRun run = perform(trial);
-  const bool has_failed = run.ending.has_failed();
+  // A failure at another place has another reason, so it is neither this failure nor a pass.
+  const bool has_failed = run.ending.has_failed() && place_of(run.ending) == failure_.place;
   if (ending_signal() != 0 || (!has_failed && run.ending.how != How::passed)) return false;
   const fs::path kept = run_.folder / (has_failed ? "failing" : "passing");
   fs::create_directories(run_.folder);
@@ -159,7 +160,7 @@ std::string Explainer::sentence() const {
 
 search::Outcome Explainer::explain() {
   const TestEnding when_calm = calm_.ending_of(failure_.test);
-  if (when_calm.has_failed()) {
+  if (when_calm.has_failed() && place_of(when_calm) == failure_.place) {
     failing_ = Tried{{.seed = calm_.run().seed}, calm_.leftovers(failure_.test)};
   } else {
     reproduce();
@@ -194,6 +195,10 @@ search::Outcome Explainer::explain() {
 }
 
 }  // namespace
+
+std::string place_of(const TestEnding& ending) {
+  return ending.line > 0 ? absl::StrCat(fs::path(ending.file).filename().string(), ":", ending.line) : "";
+}
 
 search::Outcome explain(const Failure& failure, const WholeRun& calm, DurationNs limit_ns) {
   return Explainer(failure, calm, limit_ns).explain();

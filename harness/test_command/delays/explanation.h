@@ -6,8 +6,12 @@
 
 namespace wt::harness::launch {
 
+// Failures of one test with the same place count as one. It is the line of the assertion, if that is known.
+std::string place_of(const TestEnding& ending);
+
 struct Failure {
   std::string test;
+  std::string place;
   std::uint64_t seed = 0;
   std::vector<faults::Fault> pauses;  // All that have fired in that seed, also in other tests.
 };
