@@ -1,5 +1,5 @@
-// The typed events from which a checker learns what has happened inside a cluster. Kernel::observer() is null
-// unless a run is judged. An observer changes nothing, so a run takes the same course without one.
+// The typed events from which a checker and the diagnosis learn what has happened inside a cluster. An
+// observer changes nothing, so a run takes the same course without one. sim/faults/observation.h attaches it.
 #pragma once
 
 #include <cstdint>
@@ -28,9 +28,11 @@ struct Request;
 struct Response;
 }  // namespace http
 namespace kafka {
+struct Reply;
 struct RequestContext;
-}
+}  // namespace kafka
 namespace pulsar {
+class Subscription;
 struct CommandSubject;
 struct Frame;
 }  // namespace pulsar
@@ -60,6 +62,22 @@ struct Intervention {
   std::string_view name{};
 };
 
+// Something other than an acknowledgement is about to change where a Pulsar subscription goes on.
+struct CursorMove {
+  enum class Cause : std::uint8_t {
+    seek,  // of one of its consumers
+    admin_reset,
+    admin_skip,
+    admin_expiry,
+    time_to_live,
+    trim,        // The start of the log has passed it.
+    inactivity,  // The subscription itself expires, so `to` means nothing.
+  };
+  Cause cause = Cause::seek;
+  std::int64_t to = 0;  // an ordinal
+};
+
+// An observer overrides the events that it needs.
 class Observer {
  public:
   Observer() = default;
@@ -68,31 +86,49 @@ class Observer {
   virtual ~Observer() = default;
 
   // A simulated producer sends the batch that begins with this Write::send of its history.
-  virtual void on_kafka_send(std::uint32_t send, std::uint64_t connection, std::int32_t correlation_id) = 0;
-  virtual void on_pulsar_send(std::uint32_t send, const Slice& entry) = 0;
+  virtual void on_kafka_send(std::uint32_t /*send*/, std::uint64_t /*connection*/,
+                             std::int32_t /*correlation_id*/) {}
+  virtual void on_pulsar_send(std::uint32_t /*send*/, const Slice& /*entry*/) {}
 
-  // A request is about to be handled. A Produce on the fast path is not reported.
-  virtual void on_kafka_request(const kafka::RequestContext& request) = 0;
-  // Only the commands of real clients are reported.
-  virtual void on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) = 0;
+  // A Produce on the fast path has none of the next three events. No rule has seen the request yet.
+  virtual void on_kafka_arrival(const kafka::RequestContext& /*request*/) {}
+  // A request is about to be handled.
+  virtual void on_kafka_request(const kafka::RequestContext& /*request*/) {}
+  // The response leaves over an open connection, as the rules have left it.
+  virtual void on_kafka_response(const kafka::RequestContext& /*request*/, const kafka::Reply& /*reply*/) {}
+  // Only the commands of real clients are reported, apart from the frequent SEND, ACK and FLOW.
+  virtual void on_pulsar_command(const pulsar::CommandSubject& /*subject*/, const pulsar::Frame& /*frame*/) {}
   // These return a number for on_response(), which is not called if the server dies first.
-  virtual std::size_t on_registry_request(const http::Request& request, std::string_view subject) = 0;
-  virtual std::size_t on_schema_deletion(std::string_view topic) = 0;
-  virtual void on_response(std::size_t request, const http::Response& response) = 0;
+  virtual std::size_t on_registry_request(const http::Request& /*request*/, std::string_view /*subject*/) {
+    return 0;
+  }
+  virtual std::size_t on_schema_deletion(std::string_view /*topic*/) { return 0; }
+  virtual void on_response(std::size_t /*request*/, const http::Response& /*response*/) {}
 
   // A leader hands an entry with its position to its log, which may or may not commit it.
-  virtual void on_append(const broker::Partition& leader, const formats::Entry& entry,
-                         const broker::AdmissionOptions& sender) = 0;
+  virtual void on_append(const broker::Partition& /*leader*/, const formats::Entry& /*entry*/,
+                         const broker::AdmissionOptions& /*sender*/) {}
   // The leader tells a writer that so many entries from this offset on are stored.
-  virtual void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) = 0;
+  virtual void on_stored(const broker::Partition& /*leader*/, std::int64_t /*offset*/,
+                         std::size_t /*entries*/) {}
   // The start of a leader's log has moved, or a leader has opened a log that does not start at 0.
-  virtual void on_trim(const broker::Partition& leader) = 0;
+  virtual void on_trim(const broker::Partition& /*leader*/) {}
 
-  virtual void on_topic_deletion(const controller::DeleteTopics& request) = 0;
+  // A coordinator is about to delete a committed offset, because its retention is over.
+  virtual void on_offset_expiry(std::string_view /*group*/, std::string_view /*topic*/,
+                                std::int32_t /*partition*/, std::int64_t /*offset*/) {}
+  virtual void on_cursor_move(const broker::Partition& /*leader*/,
+                              const pulsar::Subscription& /*subscription*/, const CursorMove& /*move*/) {}
+  // An entry leaves for a consumer with this redelivery count.
+  virtual void on_delivery(const broker::Partition& /*leader*/, const pulsar::Subscription& /*subscription*/,
+                           std::int64_t /*ordinal*/, std::uint32_t /*redeliveries*/) {}
+
+  virtual void on_topic_deletion(const controller::DeleteTopics& /*request*/) {}
   // The metadata log commits a change, of which no broker has heard yet.
-  virtual void on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) = 0;
-  virtual void on_fault(const FaultSite& site, const FaultDecision& fault) = 0;
-  virtual void on_intervention(const Intervention& intervention) = 0;
+  virtual void on_metadata(const controller::MetadataImage& /*before*/,
+                           const controller::MetadataImage& /*now*/) {}
+  virtual void on_fault(const FaultSite& /*site*/, const FaultDecision& /*fault*/) {}
+  virtual void on_intervention(const Intervention& /*intervention*/) {}
 };
 
 inline void observe(const Kernel& kernel, const Intervention& intervention) {

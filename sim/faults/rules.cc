@@ -393,8 +393,9 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
     FaultDecision decision = decision_of(id, rule, armed.hits++);
     if (used_up(rule, armed.hits)) disarm(armed);
     has_throttled_ = has_throttled_ || decision.action == FaultAction::throttle;
-    kernel_.record(0, "fault.hit"_label, id, site.point->hash, static_cast<std::uint64_t>(decision.action));
+    // The observer comes first, so that a timeline can list the struck request before the hit.
     if (Observer* const observer = kernel_.observer()) observer->on_fault(site, decision);
+    kernel_.record(0, "fault.hit"_label, id, site.point->hash, static_cast<std::uint64_t>(decision.action));
     if (decision.action != FaultAction::observe) return decision;
     if (observed.rule == 0) observed = std::move(decision);
   }

@@ -45,11 +45,6 @@ Witness::Witness(cluster::Cluster& cluster, History& history)
   using LogKind = clients::Audit::LogKind;
   known_.log_kind = cluster.options().replicated ? LogKind::replicated : LogKind::shared;
   settings_.see(controller::MetadataImage(), *cluster.image(), ++history_.last);
-  cluster_.kernel().set_observer(this);
-}
-
-Witness::~Witness() {
-  cluster_.kernel().set_observer(nullptr);
 }
 
 void Witness::look() {

@@ -1,5 +1,5 @@
-// Observes a cluster for the judge. It knows what has happened only from the events of sim/faults/observer.h,
-// and so treats steps, a campaign's calls, real clients and loaded files alike.
+// Observes a cluster for the judge. It knows what has happened only from the events of
+// sim/faults/observer.h, and so treats steps, a campaign's calls, real clients and loaded files alike.
 #pragma once
 
 #include <functional>
@@ -10,6 +10,7 @@
 
 #include "harness/check/witness/deposed_watch.h"
 #include "harness/check/witness/settings_watch.h"
+#include "sim/faults/observation.h"
 
 namespace wt::harness::check {
 
@@ -20,7 +21,6 @@ class Witness final : public Observer {
 
   // Both must outlive it, and no record may have been written yet.
   Witness(cluster::Cluster& cluster, clients::History& history);
-  ~Witness() override;
   Witness(const Witness&) = delete;
   Witness& operator=(const Witness&) = delete;
 
@@ -94,6 +94,7 @@ class Witness final : public Observer {
   std::int64_t seen_losses_ = 0;
   clients::History::Moment losses_seen_at_ = 0;
   std::vector<std::pair<clients::Scope, std::string>> unexplained_losses_;
+  wt::Observation observation_{cluster_.kernel(), *this};
 };
 
 // Returns how many bookies may lack entries that they have acknowledged.

@@ -290,7 +290,7 @@ Task<void> GroupShard::clean_up(std::shared_ptr<const DeletedTopics> topics,
   if (!known) co_return;
   Outcome all;
   if (topics == nullptr) {
-    expire_offsets(*this, all.records);
+    expire_offsets(*this, process_.kernel().observer(), all.records);
   } else {
     for (const DeletedTopic& topic : *topics) forget_topic(*this, topic, all.records);
   }

@@ -418,6 +418,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
   FaultDecision before;
   const bool watched = rules.armed(FaultPath::kafka);
   const TimeNs began_ns = process_.now();
+  if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_arrival(context);
   if (watched) {
     names = names_in(context);
     const FaultSite received = site_of(context, "kafka.request.received"_point, names);
@@ -466,6 +467,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     trace_outcome(context, reply.body, injected);
     if (const auto* produced = reply.body.get<ProduceResponse>())
       note_acknowledged(context, *produced, watched || process_.now() > began_ns);
+    if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_response(context, reply);
   }
   show_to_watcher(stream, context, reply);
   if (own_names != nullptr) own_names->restore(reply.body, context.version());

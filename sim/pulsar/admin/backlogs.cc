@@ -7,6 +7,7 @@
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/topics/stored_entries.h"
+#include "sim/pulsar/topics/subscription_trace.h"
 #include "sim/pulsar/topics/topic_list.h"
 
 namespace wt::pulsar {
@@ -42,7 +43,10 @@ Task<http::Response> truncate_topic(Admin& admin, const Call& call) {
     holder->cursor().save();
   }
   const auto subscriptions = topic->subscriptions();
-  for (const auto& [name, subscription] : subscriptions) subscription->pass(end);
+  for (const auto& [name, subscription] : subscriptions) {
+    observe_cursor(*topic->shared_partition(), *subscription, CursorMove::Cause::admin_skip, end);
+    subscription->pass(end);
+  }
   for (const auto& [name, subscription] : subscriptions) {
     const bool durable = co_await subscription->cursor().saved();
     if (!durable) co_return moved_away();
@@ -93,7 +97,9 @@ Task<http::Response> expire_to_id(Admin& admin, const Call& call) {
   // A real broker reads "excluded" as one position further.
   const std::int64_t further = is_named ? 1 + (given["excluded"] == "true" ? 1 : 0) : 0;
   broker::observe_move(*topic->shared_partition(), subscription->name());
-  subscription->expire(std::min(*ordinal + further, topic->start_ordinal(InitialPosition::latest)));
+  const std::int64_t kept = std::min(*ordinal + further, topic->start_ordinal(InitialPosition::latest));
+  observe_cursor(*topic->shared_partition(), *subscription, CursorMove::Cause::admin_expiry, kept);
+  subscription->expire(kept);
   const bool durable = co_await subscription->cursor().saved();
   co_return durable ? done() : moved_away();
 }

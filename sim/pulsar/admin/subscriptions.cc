@@ -147,7 +147,9 @@ Task<http::Response> skip_all(Admin& admin, const Call& call) {
   Opened opened = co_await open(admin, call);
   if (opened.refusal) co_return std::move(*opened.refusal);
   broker::observe_move(*opened.topic->shared_partition(), opened.subscription->name());
-  opened.subscription->pass(opened.topic->start_ordinal(InitialPosition::latest));
+  const std::int64_t end = opened.topic->start_ordinal(InitialPosition::latest);
+  observe_cursor(*opened.topic->shared_partition(), *opened.subscription, CursorMove::Cause::admin_skip, end);
+  opened.subscription->pass(end);
   http::Response response = co_await keep(opened.subscription);
   co_return response;
 }
@@ -164,6 +166,8 @@ Task<http::Response> skip_some(Admin& admin, const Call& call) {
     if (!acks.is_acked(mark)) --left;
   }
   broker::observe_move(*opened.topic->shared_partition(), opened.subscription->name());
+  observe_cursor(*opened.topic->shared_partition(), *opened.subscription, CursorMove::Cause::admin_skip,
+                 mark);
   opened.subscription->pass(mark);
   http::Response response = co_await keep(opened.subscription);
   co_return response;
@@ -181,6 +185,7 @@ Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, st
     warn_of_unexpired(admin.process().kernel(), *topic->shared_partition(),
                       std::max(kept, subscription->cursor().acks().mark()), before_ms);
   broker::observe_move(*topic->shared_partition(), subscription->name());
+  observe_cursor(*topic->shared_partition(), *subscription, CursorMove::Cause::admin_expiry, kept);
   constexpr std::int64_t kLongBacklog = 1000;
   co_return subscription->expire(kept) ||
       subscription->backlog() >= (subscription->consumers().empty() ? 1 : kLongBacklog);
@@ -227,6 +232,8 @@ Task<http::Response> expire_all(Admin& admin, const Call& call) {
 Task<http::Response> reset_to(const Opened& opened, std::int64_t ordinal, const AckSet& left) {
   if (opened.subscription->is_closed()) co_return moved_away();  // while the position was looked for
   broker::observe_move(*opened.topic->shared_partition(), opened.subscription->name());
+  observe_cursor(*opened.topic->shared_partition(), *opened.subscription, CursorMove::Cause::admin_reset,
+                 ordinal);
   opened.subscription->disconnect_served();
   opened.subscription->reset(ordinal, left);
   const bool durable = co_await opened.topic->hold(opened.subscription);

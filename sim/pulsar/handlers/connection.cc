@@ -137,8 +137,9 @@ Task<bool> Connection::take(Slice bytes) {
   if (CommandOutcomes::is_remembered(type)) outcomes_.expect(subject_of(fields_of(*frame)));
   if (CommandWatcher* const watcher = server_.watcher())
     watcher->on_command(subject_of(fields_of(*frame)), *frame);
+  const bool is_frequent = type == CommandType::send || type == CommandType::ack || type == CommandType::flow;
   if (Observer* const observer = process_.kernel().observer();
-      observer != nullptr && server_.broker().streams().is_external(stream_.id()))
+      observer != nullptr && !is_frequent && server_.broker().streams().is_external(stream_.id()))
     observer->on_pulsar_command(subject_of(fields_of(*frame)), *frame);
   if (needs_rules()) {
     const bool go_on = co_await take_with_rules(*frame);

@@ -389,6 +389,7 @@ Task<void> Connection::seek([[maybe_unused]] std::shared_ptr<Connection> self,
     answer_written(command->request_id, false);
     co_return;
   }
+  observe_cursor(*topic->shared_partition(), *subscription, CursorMove::Cause::seek, ordinal);
   subscription->disconnect_served();
   subscription->reset(ordinal, command->message_id ? command->message_id->ack_set : AckSet());
   const bool durable = co_await topic->hold(subscription);

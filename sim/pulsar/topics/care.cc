@@ -168,7 +168,9 @@ Task<void> Topic::care([[maybe_unused]] std::shared_ptr<Topic> self, const DueCh
     const std::int64_t first_young = co_await first_appended(process_, partition_, limit_ms);
     if (open_epoch_ != epoch) co_return;
     for (const auto& [name, subscription] : subscriptions_) {
-      if (!is_of_system(limits_, name)) subscription->expire(first_young);
+      if (is_of_system(limits_, name)) continue;
+      observe_cursor(*partition_, *subscription, CursorMove::Cause::time_to_live, first_young);
+      subscription->expire(first_young);
     }
     warn_of_unexpired(process_.kernel(), *partition_, std::max(first_young, first_unacked()),
                       static_cast<std::int64_t>(limit_ms));
@@ -223,6 +225,7 @@ Task<void> Topic::drop_idle_subscriptions() {
       subscription->keep_in_use(std::min(limits_.idle_subscription_min * 6, kMostPrecision_s) * kSecond_ns);
     if (subscription->cursor().last_active_ms() > limit_ms) continue;
     process_.trace("pulsar.subscription.expired"_label, hash_text(name_), hash_text(name));
+    observe_cursor(*partition_, *subscription, CursorMove::Cause::inactivity, 0);
     co_await remove(subscription);
   }
 }

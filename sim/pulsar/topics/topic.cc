@@ -5,9 +5,18 @@
 #include <utility>
 
 #include "sim/pulsar/compaction/compaction.h"
+#include "sim/pulsar/topics/subscription_trace.h"
 #include "sim/pulsar/wire/commands_connect.h"
 
 namespace wt::pulsar {
+namespace {
+
+void follow_log_start(const broker::Partition& log, Subscription& subscription) {
+  observe_cursor(log, subscription, CursorMove::Cause::trim, log.ordinals().start);
+  subscription.pass(log.ordinals().start);
+}
+
+}  // namespace
 
 Topic::Topic(Process& process, FaultRules& rules, CursorStore& cursors,
              std::shared_ptr<broker::Partition> partition, std::string name, std::int32_t partition_index,
@@ -44,7 +53,7 @@ void Topic::on_partition_changed(const broker::PartitionChange& change) {
   for (const auto& [name, subscription] : subscriptions_) {
     // Nobody can acknowledge any more what an administrator has deleted.
     if (is_trimmed && (compaction_ == nullptr || !compaction_->protects(*subscription)))
-      subscription->pass(partition_->ordinals().start);
+      follow_log_start(*partition_, *subscription);
     subscription->wake();
   }
 }
@@ -127,7 +136,7 @@ Task<void> Topic::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Topi
   committed_ = aborted_ = 0;
   for (const auto& [name, subscription] : subscriptions_) {
     if (compaction_ == nullptr || !compaction_->protects(*subscription))
-      subscription->pass(partition_->ordinals().start);
+      follow_log_start(*partition_, *subscription);
     subscription->set_limits(limits_of_subscription());
   }
   if (compaction_ != nullptr) compaction_->apply_threshold();
