@@ -1,22 +1,15 @@
 #include "harness/check/oracle/known_defects.h"
 
-#include <absl/strings/match.h>
-
 #include <algorithm>
 #include <set>
 #include <span>
 
 #include "harness/check/oracle/account.h"
 #include "harness/check/oracle/roles.h"
+#include "harness/core/timeline/client_defects.h"
 
 namespace wt::harness::oracle {
 namespace {
-
-constexpr const char* kNeverFetches =
-    "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
-constexpr const char* kLosesFirstBatch =
-    "Kafka accepts a producer's second batch although it has rejected the first (KAFKA-15591), and "
-    "librdkafka then reports both as written";
 
 // One process may have several consumers with one client id. Each has its own connections, and within a group
 // its own partitions.
@@ -81,8 +74,7 @@ std::string software_of(const ClientRequest& request, const History& history) {
 }
 
 bool is_of_librdkafka(const ClientRequest& request, const History& history) {
-  const std::string software = software_of(request, history);
-  return absl::StrContains(software, "rdkafka") || software.starts_with("confluent-kafka");
+  return is_librdkafka(software_of(request, history));
 }
 
 // Whether the batch that followed the rejected one became the first of its producer in that partition.
@@ -133,14 +125,14 @@ bool is_only_subscription(const ClientRequest& hit, const History& history, Dura
 std::string defect_after(const ClientRequest& hit, const History& history, const FaultFacts& faults) {
   if (!is_of_librdkafka(hit, history)) return "";
   const Stall stall(history, hit);
-  if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches()) return kNeverFetches;
+  if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches())
+    return client_defect::kNeverFetches;
   if (hit.api == "OffsetCommit" &&
       (faults.gives_retriable_error || faults.loses_response || faults.fails_broker) &&
       !stall.commits_later() && is_inside_call(hit, history))
-    return "librdkafka's synchronous commit sometimes does not return after it has lost its coordinator";
+    return client_defect::kCommitHangs;
   if (!hit.transactional_id.empty() && faults.fails_broker && stall.is_sending_offsets())
-    return "librdkafka's send_offsets_to_transaction sometimes does not return after the group's coordinator "
-           "crashed";
+    return client_defect::kSendOffsetsHangs;
   return "";
 }
 
@@ -168,18 +160,17 @@ std::string known_defect_in_test(const History& history, const FaultFacts& fault
     if (!hit->hit || !is_of_librdkafka(*hit, history)) continue;
     const std::span later(hit + 1, history.requests.end());
     if (hit->api == "OffsetFetch" && faults.gives_retriable_error && stalls_until_next_join(*hit, later))
-      return kNeverFetches;
+      return client_defect::kNeverFetches;
     if (hit->api == "ListOffsets" && faults.gives_retriable_error &&
         hides_error_of_low_watermark(*hit, later, faults.error_delay_ns))
-      return "librdkafka reports the high watermark as the low one if the first of its two ListOffsets "
-             "requests fails";
+      return client_defect::kWrongLowWatermark;
     if (std::string defect = hangs ? defect_after(*hit, history, faults) : ""; !defect.empty()) return defect;
   }
   const auto is_lost = [&](const WrittenRecord& hit) {
     return was_overtaken(hit, history, faults.error_delay_ns);
   };
   if (faults.gives_retriable_error && std::ranges::any_of(history.hit_records, is_lost))
-    return kLosesFirstBatch;
+    return client_defect::kLosesFirstBatch;
   return known_failed_start(history, faults, true).defect;
 }
 
@@ -200,7 +191,7 @@ void excuse_known_loss(Account& account) {
       account.differences.erase(missing);
       account.excuses.insert(Excuse::known_loss);
       account.note({VerdictKind::not_judged, hit.at.topic, hit.at.topic + " lacks " + quote(hit) + ".",
-                    kLosesFirstBatch});
+                    client_defect::kLosesFirstBatch});
     }
   }
 }
@@ -225,14 +216,13 @@ KnownStall known_failed_start(const History& history, const FaultFacts& faults, 
       return other.api == "ACK" && other.time_ns > one.time_ns && other.topics == one.topics &&
              other.group == one.group;
     };
-    return one.hit && one.api == "SUBSCRIBE" && !one.handled &&
-           software_of(one, history).starts_with("Pulsar-CPP") &&
+    return one.hit && one.api == "SUBSCRIBE" && !one.handled && is_pulsar_cpp(software_of(one, history)) &&
            is_only_subscription(one, history, faults.error_delay_ns) &&
            (!must_last || std::ranges::none_of(history.requests, is_later_work));
   };
   const auto hit = std::ranges::find_if(history.requests, shows_it);
   if (!faults.gives_retriable_error || hit == history.requests.end()) return {};
-  return {"Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error", hit->pid};
+  return {client_defect::kSubscribesOnce, hit->pid};
 }
 
 bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const History& history,

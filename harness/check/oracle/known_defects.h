@@ -1,5 +1,4 @@
-// The stalls and losses of client libraries that no service can avoid. docs/reference/client-defects.md
-// describes them.
+// Finds the defects of harness/core/timeline/client_defects.h in the history of a run.
 #pragma once
 
 #include <string>
