@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Checks that each measured operation needs at most 15 times the CPU time and memory for ten times the input.
 
-A restart is measured in instructions, with valgrind, because only the smaller cluster fits into the processor's cache.
+Diagnosing and converting a recording may need only 12 times as much. A restart is measured in instructions, with valgrind,
+because only the smaller cluster fits into the processor's cache.
 """
 from __future__ import annotations
 
@@ -21,6 +22,7 @@ from functools import partial
 from pathlib import Path
 
 LIMIT = 15
+LIMITS = {"diagnose": 12, "convert": 12}
 # The schema registry takes no more than this.
 MAX_VERSIONS = 5000
 MAX_CHAIN = 100
@@ -58,7 +60,7 @@ def peak_mib(pid: int) -> float:
     return int(peak.split()[1]) / 1024
 
 
-def post(addresses: dict[str, str], path: str, body: dict[str, int]) -> dict[str, object]:
+def post(addresses: dict[str, str], path: str, body: dict[str, object]) -> dict[str, object]:
     with urllib.request.urlopen(addresses["control"] + path, data=json.dumps(body).encode()) as response:
         return dict(json.load(response))
 
@@ -118,6 +120,69 @@ def report(program: str, folder: Path, size: int) -> Cost:
     return cost_of(program, "report", recording)
 
 
+def crc32c(data: bytes) -> int:
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
+    return crc ^ 0xFFFFFFFF
+
+
+def text_field(text: str) -> bytes:
+    return struct.pack(">h", len(text)) + text.encode()
+
+
+def batch_of(number: int) -> bytes:
+    """Returns a batch without a producer id, whose one record has a value of eight bytes."""
+    record = b"\x1c\0\0\0\x01\x10" + b"%08d" % number + b"\0"
+    checked = struct.pack(">hiqqqhii", 0, 0, number + 1, number + 1, -1, -1, -1, 1) + record
+    return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, crc32c(checked)) + checked
+
+
+def record_traffic(program: str, recording: str, records: int) -> None:
+    """A client writes, reads and commits each record by itself, and retries every hundredth after an error."""
+    orders = struct.pack(">i", 1) + text_field("orders") + struct.pack(">ii", 1, 0)
+    produce = struct.pack(">hhi", -1, -1, 30_000) + orders + struct.pack(">i", len(batch_of(0)))
+    fetch = struct.pack(">iiiib", -1, 0, 1, 1 << 20, 0) + orders
+    commit = text_field("billing") + struct.pack(">ihq", -1, 0, -1) + orders
+    with serving(program, "--brokers", "1", "--topic", "orders", "--record", recording) as (_, addresses):
+        post(addresses, "/v1/rules", {"point": "kafka.request.received", "api": "Produce", "every": 100,
+                                      "action": "answer_after", "error": "REQUEST_TIMED_OUT"})
+        host, port = addresses["kafka"].split(":")
+        with socket.create_connection((host, int(port))) as peer, peer.makefile("rb") as responses:
+            def ask(api_key: int, version: int, body: bytes) -> bytes:
+                frame = struct.pack(">hhi", api_key, version, 0) + text_field("shop") + body
+                peer.sendall(struct.pack(">i", len(frame)) + frame)
+                return responses.read(struct.unpack(">i", responses.read(4))[0])[4:]
+
+            while ask(10, 0, text_field("billing"))[:2] != b"\0\0":  # FindCoordinator
+                pass
+            ask(9, 1, text_field("billing") + orders)  # OffsetFetch
+            position = 0
+            for number in range(records):
+                batch, error = batch_of(number), 1
+                while error:
+                    error, offset = struct.unpack_from(">hq", ask(0, 3, produce + batch), len(orders))
+                ask(1, 4, fetch + struct.pack(">qi", position, 1 << 20))
+                position = offset + 1
+                ask(8, 2, commit + struct.pack(">qh", position, 0))
+
+
+def diagnose(program: str, folder: Path, size: int) -> Cost:
+    recording = str(folder / f"{size}.wtj")
+    record_traffic(program, recording, size)
+    story = subprocess.run([program, "inspect", "--story", recording], capture_output=True, check=True)
+    assert size < 100 or b"has stored a duplicate" in story.stderr
+    return cost_of(program, "report", recording)
+
+
+def convert(program: str, folder: Path, size: int) -> Cost:
+    recording = str(folder / f"{size}.wtj")
+    record_traffic(program, recording, size)
+    return cost_of(program, "convert", recording)
+
+
 def judge(program: str, folder: Path, size: int) -> Cost:
     events: list[dict[str, object]] = [{"event": "client", "client": "shop", "idempotent": True},
                                        {"event": "client", "client": "audit", "reads_all": True}]
@@ -172,7 +237,8 @@ def schema_chain(kind: str, program: str, _: Path, size: int) -> Cost:
 
 
 Measure = Callable[[str, Path, int], Cost]
-MEASURES: dict[str, Measure] = {each.__name__: each for each in (move_leaders, restart, report, judge)}
+MEASURES: dict[str, Measure] = {each.__name__: each
+                                for each in (move_leaders, restart, report, diagnose, convert, judge)}
 MEASURES |= {f"{each.__name__} {kind}": partial(each, kind)
              for each in (schema_versions, schema_chain) for kind in ("AVRO", "JSON", "PROTOBUF")}
 
@@ -186,7 +252,7 @@ def costs(measure: Measure, program: str, size: int) -> tuple[Cost, Cost]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, help="the folder of the wavetank program")
-    parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions or topics")
+    parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions, topics or records")
     parser.add_argument("--only", default="", help="measure only the operations whose name contains this")
     options = parser.parse_args()
     names = [name for name in MEASURES if options.only in name]
@@ -199,8 +265,8 @@ def main() -> int:
         cpu, memory = large[0] / usual[0], large[1] / usual[1]
         print(f"{name:24} {usual[0]:7.3f} {unit} to {large[0]:7.3f} {unit} ({cpu:4.1f} times), "
               f"{usual[1]:4.0f} MiB to {large[1]:4.0f} MiB ({memory:4.1f} times)", flush=True)
-        worst = max(worst, cpu, memory)
-    return int(worst > LIMIT)
+        worst = max(worst, max(cpu, memory) / LIMITS.get(name, LIMIT))
+    return int(worst > 1)
 
 
 if __name__ == "__main__":

@@ -272,14 +272,15 @@ def go(options: Options) -> Iterator[Row]:
 
 
 def tenfold(options: Options) -> Iterator[Row]:
-    for name in (name for name in growth.MEASURES if name.startswith(("restart", "schema"))):
+    for name in (name for name in growth.MEASURES if name.startswith(("restart", "schema", *growth.LIMITS))):
         note(name)
         rounds = [growth.costs(growth.MEASURES[name], program(options), options.size) for _ in range(options.rounds)]
         for index, (what, unit) in enumerate((("CPU time", "s"), ("memory", "MiB"))):
             usual, large = (statistics.median(costs[side][index] for costs in rounds) for side in (0, 1))
             yield Row(f"{what} at ten times the size, {name}",
                       statistics.median(costs[1][index] / costs[0][index] for costs in rounds),
-                      f"{large:.3g} / {usual:.3g} {unit}", at_most=12 if name == "restart" else growth.LIMIT)
+                      f"{large:.3g} / {usual:.3g} {unit}",
+                      at_most=12 if name == "restart" else growth.LIMITS.get(name, growth.LIMIT))
 
 
 def memory(options: Options) -> Iterator[Row]:
