@@ -61,6 +61,7 @@ class Diagnoses(unittest.TestCase):
     def test_the_diagnosis_stays_out_of_the_timeline(self):
         shown = inspect(SCENARIOS / "zombie_producer.textproto")
         self.assertRegex(shown.stderr, r"^diagnosis:\n  The producer billing was fenced at ")
+        self.assertNotIn("audit", shown.stderr)
         for line in shown.stdout.splitlines():
             self.assertRegex(line, r"^ +\d+\.\d{3}  ")
 

@@ -20,6 +20,7 @@
 #include "harness/check/judge/zombie_check.h"
 #include "harness/check/witness/witness.h"
 #include "harness/core/runner/waiting_report.h"
+#include "harness/core/simulation/judge_clients.h"
 #include "harness/core/timeline/command_phrases.h"
 #include "sim/clients/actor.h"
 #include "sim/cluster/controllers.h"
@@ -36,7 +37,6 @@ using clients::AnomalyKind;
 using cluster::json::object;
 
 constexpr std::int64_t kLongestAudit_ms = 3'600'000;  // The judge's patience usually ends first.
-constexpr const char* kAllReader = "audit of all records";
 constexpr const char* kCommittedReader = "audit of committed records";
 constexpr const char* kSubscription = "wavetank-audit";
 constexpr const char* kOperator = "operator of the judge";

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 #include <vector>
 
 #include "harness/core/timeline/text.h"
 #include "sim/cluster/replication.h"
 #include "sim/faults/points.h"
+#include "sim/kafka/wire/api.h"
+#include "sim/pulsar/wire/command_types.h"
 
 namespace wt::harness {
 namespace {
@@ -85,6 +88,9 @@ bool ClusterEvents::on_record(const TraceRecord& record) {
     case ("process.kill"_label).hash():
       add_process(record.actor, "is down");
       return true;
+    case ("network.block"_label).hash():
+      history_.links_hold_back = true;
+      return true;
     case ("process.pause"_label).hash():
       add_process(record.actor, "is paused");
       return true;
@@ -145,7 +151,25 @@ void ClusterEvents::add_process(ProcessId process, std::string_view what) {
   if (name.empty()) return;
   TimelineEvent& event = events_.add(Kind::broker, name, what);
   event.failed = what == "is down";
-  if (name.starts_with("broker ")) event.broker = std::atoi(name.c_str() + name.find(' '));
+  if (!name.starts_with("broker ")) return;
+  event.broker = std::atoi(name.c_str() + name.find(' '));
+  if (event.failed) history_.broker_down_ns = event.time_ns;
+}
+
+void ClusterEvents::on_intervention(const Intervention& intervention) {
+  if (intervention.kind == Intervention::Kind::stall) history_.links_hold_back = true;
+}
+
+void ClusterEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
+  if (!names_requests_ || !fault || site.api_key < 0) return;
+  std::string request;
+  if (site.point->protocol == FaultProtocol::kafka) {
+    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(site.api_key)))
+      request = api->name;
+  } else if (const pulsar::CommandInfo* const command = pulsar::find_command(site.api_key)) {
+    request = command->name;
+  }
+  struck_ = " (" + request + (site.client_id.empty() ? "" : " of " + std::string(site.client_id)) + ")";
 }
 
 void ClusterEvents::add_hit(const TraceRecord& record) {
@@ -153,7 +177,8 @@ void ClusterEvents::add_hit(const TraceRecord& record) {
   if (faults_only_ && action == FaultAction::observe) return;
   const auto name = rule_names_.find(static_cast<RuleId>(record.a));
   const std::string who = "rule " + (name == rule_names_.end() ? std::to_string(record.a) : name->second);
-  const std::string what = std::string(point_name(record.b)) + ": " + std::string(fault_action_name(action));
+  const std::string what = printable(std::string(point_name(record.b)) + ": " +
+                                     std::string(fault_action_name(action)) + std::exchange(struck_, ""));
   // Rules that keep firing, alone or in turns, get one line each until something else happens.
   constexpr std::size_t kMostRulesInTurn = 16;
   const std::deque<TimelineEvent>& all = events_.all();

@@ -8,6 +8,7 @@
 #include "harness/core/timeline/trouble_history.h"
 #include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/cluster.h"
+#include "sim/faults/observer.h"
 
 namespace wt::harness {
 
@@ -16,7 +17,7 @@ std::string server_name(const Kernel& kernel, ProcessId process);
 // The report finds the partition of a loss by the start of this text, "orders-0 lost offsets 3 to 7".
 std::string loss_text(const broker::replicated::Loss& loss);
 
-class ClusterEvents {
+class ClusterEvents final : public Observer {
  public:
   // For `faults_only` see TimelineOptions.
   ClusterEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool faults_only)
@@ -31,6 +32,11 @@ class ClusterEvents {
   // The rule's events show this name instead of its number.
   void name_rule(RuleId rule, std::string_view name);
   std::uint64_t leader_changes() const noexcept { return leader_changes_; }
+  // From now on another writer lists the requests that rules strike.
+  void leave_out_requests() noexcept { names_requests_ = false; }
+
+  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
+  void on_intervention(const Intervention& intervention) override;
 
  private:
   void add_process(ProcessId process, std::string_view what);
@@ -44,6 +50,8 @@ class ClusterEvents {
   EventList& events_;
   TroubleHistory& history_;
   bool faults_only_;
+  bool names_requests_ = true;
+  std::string struck_;  // The words for the request of the next hit.
   controller::ImagePtr image_;
   std::uint64_t leader_changes_ = 0;
   std::int64_t last_loss_ = -1;  // This is the oracle's number of the loss that `last_loss_event_` reports.

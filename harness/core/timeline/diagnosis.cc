@@ -149,6 +149,15 @@ class Examination {
     return absl::StrCat("broker ", id, " is ", condition);
   }
 
+  // A user who sees running brokers expects a failover.
+  std::string lone_replica_text(const controller::PartitionState& state) const {
+    const auto could_lead = [&](std::int32_t id) {
+      return id != state.replicas.front() && cluster_.status(id) == cluster::BrokerStatus::running;
+    };
+    if (state.replicas.size() != 1 || std::ranges::none_of(cluster_.broker_ids(), could_lead)) return "";
+    return " No other broker can take over, because the partition has a single replica.";
+  }
+
   void examine_leader(const controller::TopicState& topic, std::int32_t number) {
     const controller::PartitionState& state = *topic.partition(number);
     const bool runs =
@@ -164,7 +173,7 @@ class Examination {
         const char* separator = ": ";
         for (const std::int32_t id : state.replicas)
           absl::StrAppend(&text, std::exchange(separator, ", "), condition_of(id));
-        return text + ".";
+        return text + "." + lone_replica_text(state);
       });
     }
     // Even below a failure, the moment that every new leader needs explains nothing.
@@ -176,7 +185,7 @@ class Examination {
       return absl::StrCat(name, " has no working leader: ",
                           runs ? absl::StrCat("broker ", state.leader, " has not opened its log")
                                : condition_of(state.leader),
-                          ".");
+                          ".", runs ? "" : lone_replica_text(state));
     });
   }
 
@@ -409,7 +418,8 @@ class Examination {
           has_left && !is_awaited
               ? ". Its last member left at " + moment_text(past.left_ns, cluster_.kernel().epoch()) +
                     " but is still connected, so it has either unsubscribed or exceeded max.poll.interval.ms."
-              : "." + gone_holder_text(group.group, log, since_ns));
+              : "." + gone_holder_text(group.group, log, since_ns),
+          clients_.defects.hanging_commit(group.group));
     });
   }
 

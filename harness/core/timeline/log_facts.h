@@ -18,6 +18,25 @@ const broker::Partition* leader_log(cluster::Cluster& cluster, std::string_view 
 // Returns the entry at an offset or ordinal, if the broker has it in memory.
 std::optional<formats::Entry> cached_entry(const broker::Partition& log, std::int64_t at, bool by_ordinal);
 
+// Where a leader has put an entry, which its log may or may not have kept. It is empty without an offset.
+struct Placement {
+  Uuid topic_id{};
+  std::int32_t partition = 0;
+  std::int32_t leader_epoch = -1;
+  std::int64_t offset = -1;
+
+  static Placement of(const broker::Partition& leader, const formats::EntryHeader& entry);
+  // The log has not taken the entry if a later one gets its offset.
+  bool is_displaced_by(const broker::Partition& leader, const formats::EntryHeader& later) const;
+  // Whether it is one of the entries that Observer::on_stored() reports.
+  bool is_among(const broker::Partition& leader, std::int64_t first, std::size_t entries) const;
+  // The log has an entry that was not displaced if its offset belongs to its leader's epoch.
+  bool is_in(const broker::Partition& log) const;
+
+ private:
+  bool belongs_to(const broker::Partition& log) const;
+};
+
 // Returns since when a record has been waiting for a reader at that position, if one is. Markers and aborted
 // records do not count, because consumers need not commit them.
 std::optional<TimeNs> unread_since(const broker::Partition& log, std::int64_t from, bool by_ordinal);

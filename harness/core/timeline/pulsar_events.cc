@@ -50,10 +50,10 @@ bool is_routine(CommandType type) {
          type == CommandType::get_topics_of_namespace;
 }
 
-std::string place_of(const pulsar::CommandSubject& subject) {
-  if (subject.topic.empty()) return "";
-  const std::string partition = subject.topic + "-" + std::to_string(subject.partition);
-  return subject.subscription.empty() ? partition : partition + ", subscription " + subject.subscription;
+std::string place_of(std::string_view topic, std::int32_t number, std::string_view subscription) {
+  if (topic.empty()) return "";
+  const std::string partition = std::string(topic) + "-" + std::to_string(number);
+  return subscription.empty() ? partition : partition + ", subscription " + std::string(subscription);
 }
 
 std::string transaction_of(const pulsar::CommandFields& command) {
@@ -146,7 +146,7 @@ void PulsarEvents::on_command(const pulsar::CommandSubject& subject, const pulsa
     give_up_lost();
     next_sweep_at_ = 2 * (waiting_.size() + clients_.size()) + 1000;
   }
-  const std::string place = place_of(subject);
+  const std::string place = place_of(subject.topic, subject.partition, subject.subscription);
   if (command.type == CommandType::close_producer || command.type == CommandType::close_consumer) {
     clients_.erase(client_key(subject.connection, command));
   } else if (!place.empty() && (command.producer_id || command.consumer_id)) {
@@ -172,6 +172,35 @@ void PulsarEvents::on_command(const pulsar::CommandSubject& subject, const pulsa
   if (!command.has_response()) return;
   if (waiting_.size() >= kMostWaiting) give_up(waiting_.extract(waiting_.begin()).mapped());
   waiting_.emplace(request_key(subject.connection, command), std::move(event));
+}
+
+void PulsarEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
+  if (!fault || site.point->protocol != FaultProtocol::pulsar || site.api_key < 0 ||
+      cluster_.pulsar_watcher() != this)
+    return;
+  const auto type = static_cast<CommandType>(site.api_key);
+  const bool is_ping = type == CommandType::ping || type == CommandType::pong;
+  if (!is_ping && (in_full_ || !is_routine(type))) return;
+  const std::string name = command_name(site.api_key);
+  const std::string place = place_of(site.topic, site.partition, site.group);
+  const std::string what = printable(place.empty() ? name : name + " " + place);
+  bool is_listed = false;
+  for (auto one = waiting_.lower_bound({site.connection, false, 0, 0});
+       one != waiting_.end() && std::get<0>(one->first) == site.connection; ++one) {
+    TimelineEvent& waiting = one->second;
+    if (waiting.what != what) continue;
+    is_listed = true;
+    if (waiting.id != 0) continue;
+    waiting.routine = false;
+    waiting.time_ns = cluster_.kernel().now();
+    waiting.id = events_.add(waiting).id;
+    return;
+  }
+  if (is_listed) return;
+  TimelineEvent& event =
+      events_.add(TimelineEvent::Kind::request, site.client_id.empty() ? kNoName : site.client_id, what);
+  event.broker = site.broker;
+  event.took_ns = 0;
 }
 
 void PulsarEvents::on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& frame) {

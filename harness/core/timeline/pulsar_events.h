@@ -11,6 +11,7 @@
 #include "harness/core/timeline/event.h"
 #include "harness/core/timeline/traced_texts.h"
 #include "sim/cluster/cluster.h"
+#include "sim/faults/observer.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/handlers/command_watcher.h"
 
@@ -20,15 +21,16 @@ namespace wt::harness {
 bool add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
                       EventList& events);
 
-class PulsarEvents final : public pulsar::CommandWatcher {
+class PulsarEvents final : public pulsar::CommandWatcher, public Observer {
  public:
   // For `in_full` see TimelineOptions. Without it, routine commands such as FLOW are listed only if they
-  // fail.
+  // fail or a rule strikes them.
   PulsarEvents(cluster::Cluster& cluster, EventList& events, bool in_full)
       : cluster_(cluster), events_(events), in_full_(in_full) {}
 
   void on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
   void on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& frame) override;
+  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
   // Completes the commands whose connection is gone, since they will get no response.
   void give_up_lost();
 

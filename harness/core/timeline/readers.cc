@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/timeline/request_phrases.h"
+#include "sim/cluster/replication.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::harness {
@@ -11,10 +12,6 @@ namespace {
 
 constexpr DurationNs kLookupLife_ns = 10 * kSecond_ns;
 constexpr std::size_t kMostReaders = 100'000;
-
-std::string consumer_text(const std::string& group, const std::string& client) {
-  return group.empty() ? client_text(client) : "The group " + group;
-}
 
 }  // namespace
 
@@ -38,6 +35,9 @@ bool Readers::on_record(const TraceRecord& record, const TracedTexts& texts) {
       return true;
     case ("kafka.fetch.outside"_label).hash():
       add_outside(record, texts.behind(record.a));
+      return true;
+    case ("replica.loss"_label).hash():
+      flows_.add_loss(cluster_.replication()->oracle().loss_at(static_cast<std::int64_t>(record.a)));
       return true;
     case ("partition.retention"_label).hash():
       remembered(history_.expired_before, record.c + record.a) = static_cast<std::int64_t>(record.b);
@@ -73,6 +73,7 @@ void Readers::add_lookup(const TraceRecord& record) {
   std::erase_if(lookups, [&](const Lookup& one) { return one.group == caller_.group; });
   if (lookups.size() == kMostLookups) lookups.erase(lookups.begin());
   lookups.push_back({caller_.group, static_cast<std::int64_t>(record.b), record.time_ns});
+  flows_.add_lookup(caller_.group, caller_.client, record.a, lookups.back().commit);
 }
 
 // Returns the OffsetFetch from which a fetch at that offset follows. Its group is empty if several fit.
@@ -145,6 +146,16 @@ Readers::Reader* Readers::reader_of(std::uint64_t partition, std::int64_t offset
   return &(readers_[key] = {std::move(name), caller_.client});
 }
 
+FetchedPart Readers::part_of(const Reader& reader, const std::string& topic,
+                             const TraceRecord& record) const {
+  const auto offset = static_cast<std::int64_t>(record.c);
+  return {reader.name.group,        reader.name.client,
+          caller_.client,           caller_.connection,
+          caller_.isolation,        topic,
+          high_of(record.b),        offset,
+          offset + low_of(record.b)};
+}
+
 void Readers::add_read(const TraceRecord& record, const std::string& topic) {
   constexpr std::size_t kMostConsumers = 10'000;
   constexpr std::size_t kManyConnections = 64;
@@ -154,6 +165,8 @@ void Readers::add_read(const TraceRecord& record, const std::string& topic) {
   std::optional<std::int64_t> commit;
   Reader* const reader = reader_of(partition, offset, commit);
   if (reader == nullptr) return;
+  flows_.add_read(part_of(*reader, topic, record),
+                  [this](const broker::Partition& log) { return fetched_offset("", log); });
   const bool has_jumped = reader->next != offset;
   if (has_jumped || reader->first < 0) reader->first = offset;
   reader->next = offset + low_of(record.b);
@@ -206,6 +219,7 @@ void Readers::add_outside(const TraceRecord& record, const std::string& topic) {
   const Reader* const reader = reader_of(partition, offset, commit);
   const broker::Partition* const log = leader_log(cluster_, topic, number);
   if (reader == nullptr || log == nullptr) return;
+  flows_.add_outside(part_of(*reader, topic, record), *log);
   const std::string who = consumer_text(reader->name.group, caller_.client);
   const std::string name = log->identity().name();
   // What a reset has deleted belonged to an earlier test, and a new reader at offset 0 only wants the start.

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/timeline/group_flows.h"
 #include "harness/core/timeline/idle_members.h"
 #include "harness/core/timeline/log_facts.h"
 #include "harness/core/timeline/mismatches.h"
@@ -23,11 +24,12 @@ namespace wt::harness {
 
 class Readers {
  public:
-  Readers(cluster::Cluster& cluster, TroubleHistory& history)
+  Readers(cluster::Cluster& cluster, TroubleHistory& history, GroupFlows& flows, const DefectTraces& defects)
       : cluster_(cluster),
         history_(history),
+        flows_(flows),
         members_(cluster, history),
-        waiting_(cluster, std::bind_front(&Readers::fetched_offset, this)) {}
+        waiting_(cluster, defects, std::bind_front(&Readers::fetched_offset, this)) {}
   Readers(const Readers&) = delete;
   Readers& operator=(const Readers&) = delete;
 
@@ -97,6 +99,7 @@ class Readers {
   // Returns null if there are too many. `commit` is set if the reader has just asked for its offset.
   Reader* reader_of(std::uint64_t partition, std::int64_t offset, std::optional<std::int64_t>& commit);
   Name predecessor(std::uint64_t partition, std::int64_t offset);
+  FetchedPart part_of(const Reader& reader, const std::string& topic, const TraceRecord& record) const;
   void add_read(const TraceRecord& record, const std::string& topic);
   void add_outside(const TraceRecord& record, const std::string& topic);
   static std::string cause_of_silence(const Consumer& consumer, const broker::Partition& log,
@@ -105,6 +108,7 @@ class Readers {
 
   cluster::Cluster& cluster_;
   TroubleHistory& history_;
+  GroupFlows& flows_;
   IdleMembers members_;
   WaitingMembers waiting_;
   Caller caller_;

@@ -63,6 +63,7 @@ void RequestEvents::follow_newcomers(const kafka::SeenRequest& seen, const schem
 void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
   follow_newcomers(seen, body);
   Waiting waiting;
+  waiting.number = ++last_number_;
   waiting.request = describe_request(seen, body, image_of(seen.broker));
   if (const auto* const commit = body.get<kafka::OffsetCommitRequest>())
     waiting.request.routine = repeats_offsets(cluster_, *commit, image_of(seen.broker));
@@ -99,13 +100,28 @@ void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyM
   if (!response.request.empty()) event.what = printable(response.request);
   event.result = printable(response.text);
   event.failed = response.failed;
-  event.routine = response.routine;
+  event.routine = response.routine && !found.mapped().is_struck;
   if (!seen.denials.empty()) {
     event.result += " (" + printable(seen.denials) + ")";
     event.failed = true;
   }
   if (in_full_) event.response = details_of(body, seen.api_version);
   complete(std::move(event));
+}
+
+// A broker handles one request of a connection at a time, so the earlier ones that still wait were dropped.
+void RequestEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
+  if (!fault || site.connection == 0) return;
+  Waiting* struck = nullptr;
+  for (auto one = waiting_.lower_bound({site.connection, INT32_MIN});
+       one != waiting_.end() && one->first.first == site.connection; ++one) {
+    if (struck == nullptr || one->second.number > struck->number) struck = &one->second;
+  }
+  if (struck == nullptr || !std::exchange(struck->request.routine, false)) return;
+  // Nobody cares when a long poll began.
+  struck->event.time_ns = cluster_.kernel().now();
+  struck->event.id = events_.add(struck->event).id;
+  struck->is_struck = true;
 }
 
 void RequestEvents::give_up_lost() {

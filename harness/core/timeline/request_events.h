@@ -10,10 +10,11 @@
 #include "harness/core/timeline/request_phrases.h"
 #include "harness/core/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
+#include "sim/faults/observer.h"
 
 namespace wt::harness {
 
-class RequestEvents final : public kafka::RequestWatcher {
+class RequestEvents final : public kafka::RequestWatcher, public Observer {
  public:
   // For `in_full` see TimelineOptions.
   RequestEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool in_full)
@@ -21,13 +22,17 @@ class RequestEvents final : public kafka::RequestWatcher {
 
   void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
   void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  // A request that a rule strikes is never routine.
+  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
   // Completes the requests whose connection is gone, since they will get no response.
   void give_up_lost();
 
  private:
   struct Waiting {
     RequestPhrase request;
-    TimelineEvent event;  // It has an id if it is in the list already.
+    TimelineEvent event;       // It has an id if it is in the list already.
+    std::uint64_t number = 0;  // in the order of arrival
+    bool is_struck = false;    // It would have been routine otherwise.
   };
   using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
 
@@ -42,6 +47,7 @@ class RequestEvents final : public kafka::RequestWatcher {
   bool in_full_;
   std::map<RequestId, Waiting> waiting_;
   std::map<std::uint64_t, FetchOffsets> fetch_offsets_;  // by connection
+  std::uint64_t last_number_ = 0;
   Instances instances_;
   std::size_t next_sweep_at_ = 1000;  // With so many waiting, the lost ones are looked for.
   // The ids of the routine events since the event `routine_since_`, by their text.

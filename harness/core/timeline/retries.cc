@@ -4,264 +4,280 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "harness/core/timeline/log_facts.h"
-#include "harness/core/timeline/mismatches.h"
+#include "harness/core/timeline/request_phrases.h"
+#include "harness/core/timeline/request_topics.h"
 #include "harness/core/timeline/text.h"
-#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/crc32c.h"
 #include "sim/formats/records/record.h"
-#include "sim/formats/records/retry_key.h"
+#include "sim/kafka/server/context.h"
+#include "sim/kafka/wire/messages/produce.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::harness {
-namespace {
 
-using Bytes = std::optional<std::span<const std::uint8_t>>;
-
-constexpr std::size_t kMostUnacknowledged = 64;
-constexpr std::int64_t kFarthestTwin = 10'000;
-constexpr const char* kKafkaRetry =
-    ": it retried a batch that was stored but not acknowledged, and enable.idempotence is off.";
-constexpr const char* kPulsarRetry =
-    ": it sent the message again after it got no receipt, and deduplication is off.";
-
-bool same_bytes(const Bytes& one, const Bytes& other) {
-  return one && other ? std::ranges::equal(*one, *other) : one.has_value() == other.has_value();
+std::uint64_t Retries::Send::first_record() {
+  constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
+  if (content) return *content;
+  content = header.crc;
+  const auto records = formats::BatchRecords::open(batch, header, kMostContent_bytes);
+  if (formats::RecordView first;
+      records.ok() && formats::RecordReader(header, records->bytes()).next(first)) {
+    const auto hash_of = [](const auto& bytes) -> std::uint64_t {
+      return bytes ? fold64(bytes->size(), formats::crc32c(*bytes)) : 0;
+    };
+    content = fold64(fold64(hash_of(first.key), hash_of(first.value)), formats::crc32c(first.header_bytes));
+  }
+  batch = {};
+  return *content;
 }
 
-// Whether two batches begin with the same records. A client may add later records to a batch that it retries.
-bool begin_alike(const formats::Entry& one, const formats::Entry& other) {
-  constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
-  if (other.header.kind != formats::PayloadKind::kKafkaBatch || other.header.producer_id >= 0 ||
-      other.header.append_time_ms == one.header.append_time_ms)
-    return false;
-  const auto header = formats::parse_batch_header(one.payload.bytes());
-  const auto other_header = formats::parse_batch_header(other.payload.bytes());
-  if (!header.ok() || !other_header.ok() || header->base_timestamp != other_header->base_timestamp)
-    return false;
-  const auto content = formats::BatchRecords::open(one.payload, *header, kMostContent_bytes);
-  const auto other_content = formats::BatchRecords::open(other.payload, *other_header, kMostContent_bytes);
-  if (!content.ok() || !other_content.ok()) return false;
-  formats::RecordReader records(*header, content->bytes());
-  formats::RecordReader other_records(*other_header, other_content->bytes());
-  for (formats::RecordView a, b; records.next(a) && other_records.next(b);) {
-    if (!same_bytes(a.key, b.key) || !same_bytes(a.value, b.value) ||
-        !same_bytes(a.header_bytes, b.header_bytes))
-      return false;
+bool Retries::on_record(const TraceRecord& record, const TracedTexts& texts) {
+  if (record.label->hash == ("kafka.produce.writer"_label).hash()) {
+    writer_ = texts.behind(record.a);
+    written_partition_ = subject_key(texts.behind(record.b), low_of(record.c));
+    return true;
+  }
+  if (record.label->hash != ("kafka.produce.stored"_label).hash()) return false;
+  if (const bool is_one_way = record.c != 0; is_one_way) {
+    const auto offset = static_cast<std::int64_t>(record.a);
+    OneWay& range = remembered(one_way_, written_partition_);
+    range = {writer_, range.end == offset ? range.begin : offset,
+             offset + static_cast<std::int64_t>(record.b)};
   }
   return true;
 }
 
-}  // namespace
+void Retries::on_fault(const FaultSite& site, const FaultDecision& fault) {
+  if (fault && site.connection != 0) remembered(struck_, site.connection) = true;
+}
 
-bool Retries::on_record(const TraceRecord& record, const TracedTexts& texts) {
-  switch (record.label->hash) {
-    case ("kafka.produce.writer"_label).hash():
-    case ("partition.attempt.writer"_label).hash():
-    case ("pulsar.publish.writer"_label).hash():
-      writer_ = {texts.behind(record.a), texts.behind(record.b), record.c};
-      return true;
-    case ("partition.attempt"_label).hash():
-      if (attempts_.size() == kMostUnacknowledged) attempts_.pop_front();
-      attempts_.push_back({writer_, static_cast<std::int64_t>(record.a), static_cast<std::int32_t>(record.b),
-                           record.c, record.time_ns});
-      return true;
-    case ("partition.attempt.closed"_label).hash():
-      std::erase_if(attempts_, [&record](const Attempt& one) {
-        return std::cmp_equal(one.offset, record.b) && std::cmp_equal(one.leader_epoch, record.c) &&
-               subject_key(one.writer.place, low_of(one.writer.detail)) == record.a;
-      });
-      return true;
-    case ("load.restored"_label).hash():
-      add_restored_tail(texts.behind(record.a), static_cast<std::int32_t>(record.b));
-      return true;
-    case ("kafka.produce.stored"_label).hash():
-      add_kafka_write(record);
-      return true;
-    case ("kafka.produce.acknowledged"_label).hash():
-      std::erase_if(unacknowledged_, [&record](const Unacknowledged& one) {
-        return std::cmp_equal(one.entry.header.base_offset, record.b) &&
-               subject_key(one.writer.place, low_of(one.writer.detail)) == record.a;
-      });
-      return true;
-    case ("pulsar.publish.stored"_label).hash():
-      add_pulsar_write(record);
-      return true;
-    case ("pulsar.publish.dropped"_label).hash():
-      add_pulsar_drop(record);
-      return true;
-    default:
+void Retries::remember(std::uint64_t partition, Send send) {
+  constexpr std::size_t kMostSends = 64;
+  Sends& sends = remembered(sends_, partition);
+  if (sends.size() == kMostSends) {
+    const auto answered = std::ranges::find(sends, Response::sent, &Send::response);
+    sends.erase(answered == sends.end() ? sends.begin() : answered);
+  }
+  sends.push_back(std::move(send));
+}
+
+void Retries::on_kafka_arrival(const kafka::RequestContext& request) {
+  const auto* const produce = request.request.body.get<kafka::ProduceRequest>();
+  if (produce == nullptr || produce->acks == 0 || produce->transactional_id) return;
+  for (const auto& topic : produce->topic_data) {
+    const std::string name = topic_name_in(request, topic);
+    for (const auto& part : topic.partition_data) {
+      if (!part.records || part.records->empty()) continue;
+      // Most producers are idempotent, which the first piece shows without a copy.
+      auto header = formats::parse_batch_header(part.records->front().bytes());
+      if (header.ok() && header->has_producer_id()) continue;
+      Slice batch = flatten(*part.records);
+      header = formats::parse_batch_header(batch.bytes());
+      if (!header.ok() || header->has_producer_id()) continue;
+      remember(subject_key(name, part.index),
+               {++last_number_, std::string(request.client_id), request.connection.id,
+                request.request.header.correlation_id, cluster_.kernel().now(), *header, std::move(batch)});
+    }
+  }
+}
+
+void Retries::on_kafka_response(const kafka::RequestContext& request, const kafka::Reply& reply) {
+  const auto* const response = sends_.empty() ? nullptr : reply.body.get<kafka::ProduceResponse>();
+  if (response == nullptr) return;
+  const auto is_answered = [&request](const Send& one) {
+    return one.connection == request.connection.id && one.response == Response::none &&
+           one.correlation_id == request.request.header.correlation_id;
+  };
+  for (const auto& topic : response->responses) {
+    const std::string name = topic_name_in(request, topic);
+    for (const auto& part : topic.partition_responses) {
+      const auto sends = sends_.find(subject_key(name, part.index));
+      if (sends == sends_.end()) continue;
+      const auto send = std::ranges::find_if(sends->second, is_answered);
+      if (send == sends->second.end()) continue;
+      send->response_ns = cluster_.kernel().now();
+      send->error = part.error_code;
+      send->response = request.connection.client_left ? Response::too_late : Response::sent;
+      if (send->error != kafka::ErrorCode::kNone) send->response = Response::error;
+      const bool is_received = send->response == Response::sent;
+      const bool may_be_lost = history_.links_hold_back || struck_.contains(send->connection);
+      if (send->retry.offset >= 0 && send->response != Response::error) notes_.mark_answered(send->number);
+      // What looked like its retry was another producer's equal record.
+      if (is_received && send->retry.offset >= 0 && !(send->has_exact_retry && may_be_lost))
+        notes_.withdraw(send->number);
+      if (send->retry.offset >= 0 || (is_received && !may_be_lost)) {
+        sends->second.erase(send);
+        if (sends->second.empty()) sends_.erase(sends);
+      } else {
+        send->first_record();
+      }
+    }
+  }
+}
+
+// Healthy requests of other producers with the same client id wait for the storage too, but not for long.
+bool Retries::is_in_doubt(const Send& send) const {
+  constexpr DurationNs kShortestTimeout_ns = 100 * kMillisecond_ns;
+  return send.response != Response::none || cluster_.kernel().now() - send.time_ns >= kShortestTimeout_ns ||
+         struck_.contains(send.connection) || !cluster_.streams().exists(send.connection);
+}
+
+bool Retries::is_retry(Send& earlier, Send& now) const {
+  constexpr DurationNs kLatestRebuild_ns = 5 * kMinute_ns;
+  const bool is_exact = earlier.header.base_timestamp == now.header.base_timestamp;
+  if (earlier.connection == now.connection) {
+    // A request that has waited behind the failed one arrives in the instant of the response.
+    if (earlier.response != Response::error || (!is_exact && now.time_ns == earlier.response_ns))
       return false;
   }
+  if (earlier.response == Response::sent && (!is_exact || to_ms(earlier.time_ns) == to_ms(now.time_ns)))
+    return false;
+  return (is_exact || now.time_ns - earlier.time_ns <= kLatestRebuild_ns) &&
+         earlier.first_record() == now.first_record();
 }
 
-void Retries::add_kafka_write(const TraceRecord& record) {
-  const auto offset = static_cast<std::int64_t>(record.a);
-  const std::int32_t partition = low_of(writer_.detail);
-  if (record.c != 0) {
-    OneWay& range = remembered(one_way_, subject_key(writer_.place, partition));
-    range = {writer_.client, range.end == offset ? range.begin : offset,
-             offset + static_cast<std::int64_t>(record.b)};
+void Retries::drop_displaced(Sends& sends, const broker::Partition& leader,
+                             const formats::EntryHeader& entry) {
+  for (Send& send : sends) {
+    if (send.place.is_displaced_by(leader, entry)) send.place = {};
+    if (send.retry.is_displaced_by(leader, entry)) send.retry = {};
+    std::erase_if(send.overtakers,
+                  [&](const auto& one) { return one.second.first.is_displaced_by(leader, entry); });
+  }
+  // Nothing more can become of a request that has its response, once its retry is in the log.
+  std::erase_if(sends, [&leader](const Send& one) {
+    return one.response != Response::none && one.retry.offset < leader.high_watermark() &&
+           one.retry.is_in(leader);
+  });
+}
+
+void Retries::on_append(const broker::Partition& leader, const formats::Entry& entry,
+                        const broker::AdmissionOptions& sender) {
+  if (sends_.empty() && !history_.links_hold_back) return;
+  const std::uint64_t partition = subject_key(leader.identity().topic, leader.identity().index);
+  Sends none;
+  const auto known = sends_.find(partition);
+  Sends& sends = known == sends_.end() ? none : known->second;
+  drop_displaced(sends, leader, entry.header);
+  if (sender.connection == 0 || entry.header.kind != formats::PayloadKind::kKafkaBatch ||
+      entry.header.producer_id >= 0)
     return;
+  const auto own = std::ranges::find_if(sends, [&sender](const Send& one) {
+    return one.connection == sender.connection && one.correlation_id == sender.correlation_id &&
+           one.place.offset < 0;
+  });
+  const bool has_arrived = own != sends.end();
+  Send now;
+  if (has_arrived) {
+    now = std::move(*own);
+    sends.erase(own);
+  } else {
+    // It has taken the fast path, which responds at once.
+    const auto header = formats::parse_batch_header(entry.payload.bytes());
+    if (!header.ok()) return;
+    now = {++last_number_,        std::string(sender.client_id), sender.connection,
+           sender.correlation_id, cluster_.kernel().now(),       *header,
+           entry.payload};
+    now.response = Response::sent;
   }
-  const broker::Partition* const log = leader_log(cluster_, writer_.place, partition);
-  if (log == nullptr || log->identity().broker != high_of(writer_.detail)) return;
-  std::optional<formats::Entry> entry = cached_entry(*log, offset, false);
-  if (!entry || entry->header.producer_id >= 0) return;
-  if (unacknowledged_.size() == kMostUnacknowledged) unacknowledged_.pop_front();
-  unacknowledged_.push_back({writer_, *std::move(entry), record.time_ns});
-}
-
-// The checksum covers the producer's name, the sequence id and the time of publishing.
-void Retries::add_pulsar_write(const TraceRecord& record) {
-  std::optional<std::uint64_t>& first =
-      remembered(messages_, {fold64(hash_text(writer_.place), hash_text(writer_.client)), writer_.detail,
-                             fold64(record.b, record.c)});
-  if (!first) {
-    first = record.a;
-    return;
+  now.place = Placement::of(leader, entry.header);
+  if (now.retry.is_in(leader)) {
+    note_duplicate(now, now.retry.offset, now.has_exact_retry, leader, entry.header);
+  } else {
+    compare(sends, now, leader, entry.header);
   }
-  TroubleHistory::Incident& incident =
-      remembered(history_.incidents, "resent " + writer_.place + " " + writer_.client);
-  incident.time_ns = record.time_ns;
-  incident.trouble = {
-      Trouble::Kind::duplicate,
-      absl::StrCat("The Pulsar producer ", writer_.client, " has stored a duplicate in ", writer_.place,
-                   ", as the entries ", *first, " and ", record.a, kPulsarRetry),
-      {writer_.place}};
+  if (!has_arrived && history_.links_hold_back) now.first_record();
+  if (has_arrived || history_.links_hold_back) {
+    remember(partition, std::move(now));
+  } else if (known != sends_.end() && sends.empty()) {
+    sends_.erase(known);
+  }
 }
 
-void Retries::add_pulsar_drop(const TraceRecord& record) {
-  events_
-      .add(TimelineEvent::Kind::topic, writer_.client,
-           absl::StrCat("sends sequence id ", writer_.detail, " to ", writer_.place,
-                        ", which drops it as a duplicate"))
-      .rare = true;
-  // After a reconnection that is the purpose of deduplication.
-  if (record.b != 0) return;
-  TroubleHistory::Incident& incident =
-      remembered(history_.incidents, "dropped " + writer_.place + " " + writer_.client);
-  incident.time_ns = record.time_ns;
-  incident.trouble = {
-      Trouble::Kind::duplicate,
-      absl::StrCat(writer_.place, " has dropped ", counted(++incident.records, "send"),
-                   " of the Pulsar producer ", writer_.client, " as a duplicate: the sequence id was ",
-                   writer_.detail, ", and that name has already stored ", static_cast<std::int64_t>(record.a),
-                   "."),
-      {writer_.place}};
-}
-
-void Retries::search_twin(Unacknowledged& write) {
-  constexpr int kMostEarlier = 32;
-  const formats::EntryHeader& own = write.entry.header;
-  const broker::Partition* const log = leader_log(cluster_, write.writer.place, low_of(write.writer.detail));
-  // A replicated log may have lost the first copy.
-  if (log == nullptr || log->epochs().epoch_at(own.base_offset) != own.leader_epoch) return;
-  const auto look_at = [&](std::int64_t offset) {
-    std::optional<formats::Entry> other = cached_entry(*log, offset, false);
-    if (other && begin_alike(write.entry, *other)) write.twin = other->header.base_offset;
-    return other;
+void Retries::compare(Sends& sends, Send& now, const broker::Partition& leader,
+                      const formats::EntryHeader& entry) {
+  constexpr std::size_t kMostConnections = 8;
+  std::vector<Send*> attempts;
+  std::vector<Send*> others;
+  for (Send& one : sends) {
+    if (one.client != now.client || one.number > now.number || one.retry.offset >= 0 || !is_in_doubt(one))
+      continue;
+    (is_retry(one, now) ? attempts : others).push_back(&one);
+  }
+  const auto is_exact = [&now](const Send* one) {
+    return one->header.base_timestamp == now.header.base_timestamp;
   };
-  // An attempt that was delayed is stored after its retry.
-  std::int64_t before = write.searched_end == 0 ? own.base_offset : 0;
-  for (int count = 0; count < kMostEarlier && before > log->log_start_offset() && !write.twin; ++count) {
-    const auto other = look_at(before - 1);
-    before = other ? std::min(before - 1, other->header.base_offset) : 0;
+  if (std::ranges::any_of(attempts, is_exact)) std::erase_if(attempts, std::not_fn(is_exact));
+  std::ranges::stable_sort(attempts, {}, &Send::number);
+  const auto stored =
+      std::ranges::find_if(attempts, [&leader](const Send* one) { return one->place.is_in(leader); });
+  if (stored != attempts.end()) {
+    note_duplicate(**stored, now.place.offset, is_exact(*stored), leader, entry);
+  } else if (!attempts.empty()) {
+    note_overtakers(*attempts.front(), now, leader, entry);
   }
-  write.searched_end = std::max(write.searched_end, own.next_offset());
-  while (!write.twin &&
-         write.searched_end < std::min(log->high_watermark(), own.next_offset() + kFarthestTwin)) {
-    const auto other = look_at(write.searched_end);
-    write.searched_end = other ? other->header.next_offset() : write.searched_end + 1;
+  const std::uint64_t first_sent = attempts.empty() ? now.number : attempts.front()->number;
+  for (Send* const one : others) {
+    if (one->number > first_sent || one->header.base_timestamp > now.header.base_timestamp ||
+        one->place.is_in(leader) || one->overtakers.size() == kMostConnections)
+      continue;
+    one->overtakers.try_emplace(now.connection, Overtakers{now.place}).first->second.end =
+        entry.next_offset();
   }
-}
-
-// The log has the attempt if its offset belongs to its leader's epoch. The key covers the client's
-// timestamps.
-void Retries::search_twin(Attempt& attempt) {
-  const broker::Partition* const log =
-      leader_log(cluster_, attempt.writer.place, low_of(attempt.writer.detail));
-  if (log == nullptr || log->epochs().epoch_at(attempt.offset) != attempt.leader_epoch) return;
-  std::int64_t& next = attempt.searched_end;
-  next = std::max(next, attempt.offset);
-  while (!attempt.twin && next < std::min(log->high_watermark(), attempt.offset + kFarthestTwin)) {
-    std::optional<formats::Entry> other = cached_entry(*log, next, false);
-    next = other ? other->header.next_offset() : next + 1;
-    if (other && other->header.base_offset > attempt.offset &&
-        formats::retry_key(*other) == attempt.retry_key)
-      attempt.twin = std::move(other);
+  for (Send* const one : attempts) {
+    one->retry = now.place;
+    one->has_exact_retry = is_exact(one);
   }
 }
 
-void Retries::add_restored_tail(const std::string& topic, std::int32_t partition) {
-  const broker::Partition* const log = leader_log(cluster_, topic, partition);
-  if (log == nullptr) return;
-  RestoredTail tail;
-  std::int64_t before = tail.searched_end = tail.end = log->log_end_offset();
-  for (std::size_t count = 0; count < kMostUnacknowledged && before > log->log_start_offset(); ++count) {
-    const std::optional<formats::Entry> entry = cached_entry(*log, before - 1, false);
-    if (!entry) break;
-    before = std::min(before - 1, entry->header.base_offset);
-    if (formats::may_be_doubled(entry->header)) tail.offsets.emplace(formats::retry_key(*entry), before);
-  }
-  if (!tail.offsets.empty()) remembered(restored_, {topic, partition}) = std::move(tail);
+void Retries::note_duplicate(const Send& first, std::int64_t other_offset, bool is_exact,
+                             const broker::Partition& leader, const formats::EntryHeader& entry) {
+  const auto [low, high] = std::minmax({first.place.offset, other_offset});
+  const char* cause = "it retried a batch that was stored but not acknowledged";
+  if (!is_exact)
+    cause = "it sent the same record with another timestamp after a batch was stored but not acknowledged";
+  if (first.response == Response::sent)
+    cause = "it sent a batch again with the same timestamp, as when the response is lost on its way";
+  std::string text =
+      absl::StrCat(client_text(first.client), " has stored a duplicate in ", leader.identity().name(),
+                   ", at the offsets ", low, " and ", high, ": ", cause, ", and enable.idempotence is off.");
+  if (first.header.record_count > 1)
+    absl::StrAppend(&text, " The batch had ", counted(first.header.record_count, "record"), ".");
+  const bool was_open = first.response == Response::none || first.response == Response::error;
+  notes_.add(leader, entry,
+             {.writer = first.client,
+              .text = std::move(text),
+              .error = is_exact && was_open ? "" : kDuplicateWord,
+              .time_ns = first.time_ns,
+              .doubt = first.number});
 }
 
-// It is advice, because an application may have set the same timestamp itself.
-void Retries::search_twin(const broker::Partition& log, RestoredTail& tail) {
-  while (!tail.duplicate && tail.searched_end < std::min(log.high_watermark(), tail.end + kFarthestTwin)) {
-    const std::optional<formats::Entry> entry = cached_entry(log, tail.searched_end, false);
-    tail.searched_end = entry ? entry->header.next_offset() : tail.searched_end + 1;
-    if (!entry || !formats::may_be_doubled(entry->header)) continue;
-    const auto first = tail.offsets.find(formats::retry_key(*entry));
-    if (first == tail.offsets.end()) continue;
-    const bool is_pulsar = entry->header.kind == formats::PayloadKind::kPulsarEntry;
-    tail.duplicate = Trouble{
-        .kind = Trouble::Kind::duplicate,
-        .text = absl::StrCat(
-            log.identity().name(), " has a duplicate at the offsets ", first->second, " and ",
-            entry->header.base_offset,
-            ": a record was sent again after the restart with the same timestamp, as in a retry without ",
-            is_pulsar ? "deduplication." : "enable.idempotence."),
-        .partitions = {log.identity().name()},
-        .time_ns = from_ms(entry->header.append_time_ms),
-        .error = kAdvice};
+// Other connections may belong to other producers, whose records have no order with these.
+void Retries::note_overtakers(const Send& first, const Send& now, const broker::Partition& leader,
+                              const formats::EntryHeader& entry) {
+  std::int64_t from = entry.base_offset;
+  std::int64_t end = 0;
+  for (const std::uint64_t connection : {first.connection, now.connection}) {
+    const auto found = first.overtakers.find(connection);
+    if (found == first.overtakers.end() || !found->second.first.is_in(leader)) continue;
+    from = std::min(from, found->second.first.offset);
+    end = std::max(end, found->second.end);
   }
-}
-
-void Retries::examine(Findings& found) {
-  for (auto& [place, tail] : restored_) {
-    if (const broker::Partition* const log = leader_log(cluster_, place.first, place.second))
-      search_twin(*log, tail);
-    if (tail.duplicate) found.add(*tail.duplicate);
-  }
-  std::set<std::pair<std::string, std::string>> named;
-  const auto name = [&](const Writer& writer, bool is_pulsar, std::int64_t own, std::int64_t twin,
-                        TimeNs time_ns) {
-    const std::string partition = absl::StrCat(writer.place, "-", low_of(writer.detail));
-    if (!named.emplace(writer.client, partition).second ||
-        history_.incidents.contains("resent " + partition + " " + writer.client))
-      return;
-    const auto sentence = [&] {
-      return absl::StrCat(is_pulsar ? "The Pulsar producer " + writer.client : client_text(writer.client),
-                          " has stored a duplicate in ", partition, ", at the offsets ", std::min(own, twin),
-                          " and ", std::max(own, twin), is_pulsar ? kPulsarRetry : kKafkaRetry);
-    };
-    found.affect(Trouble::Kind::duplicate, writer.client, partition, sentence, time_ns);
-  };
-  for (Unacknowledged& write : unacknowledged_) {
-    if (!write.twin) search_twin(write);
-    if (write.twin) name(write.writer, false, write.entry.header.base_offset, *write.twin, write.time_ns);
-  }
-  for (Attempt& attempt : attempts_) {
-    search_twin(attempt);
-    if (!attempt.twin) continue;
-    const bool is_pulsar = attempt.twin->header.kind == formats::PayloadKind::kPulsarEntry;
-    if (is_pulsar) {
-      const auto message = formats::read_pulsar_payload(attempt.twin->payload);
-      if (message.ok()) attempt.writer.client = message->metadata.producer_name;
-    }
-    name(attempt.writer, is_pulsar, attempt.offset, attempt.twin->header.base_offset, attempt.time_ns);
-  }
+  if (from >= end) return;
+  const std::string outcome =
+      first.response == Response::error ? std::string(kafka::error_name(first.error)) : "no response";
+  notes_.add(leader, entry,
+             {.kind = Trouble::Kind::reordered,
+              .writer = first.client,
+              .text = absl::StrCat(
+                  client_text(first.client), " has stored records out of order in ", leader.identity().name(),
+                  ": ", offsets_text(from, end - from), " overtook the retry at ",
+                  offsets_text(entry.base_offset, entry.record_count), ", whose first request got ", outcome,
+                  " at ", moment_text(std::max(first.time_ns, first.response_ns), cluster_.kernel().epoch()),
+                  ", and enable.idempotence is off."),
+              .error = kReorderedWord,
+              .time_ns = first.time_ns,
+              .doubt = first.number});
 }
 
 std::string Retries::writer_without_acks(const broker::replicated::Loss& loss) const {
@@ -272,11 +288,9 @@ std::string Retries::writer_without_acks(const broker::replicated::Loss& loss) c
 }
 
 void Retries::forget() {
-  unacknowledged_.clear();
-  attempts_.clear();
-  restored_.clear();
+  sends_.clear();
+  struck_.clear();
   one_way_.clear();
-  messages_.clear();
 }
 
 }  // namespace wt::harness

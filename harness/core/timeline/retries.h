@@ -1,88 +1,100 @@
-// Finds the records that a retry has stored twice, and the Pulsar messages that deduplication has dropped.
+// Follows the batches of Kafka producers without idempotence, to find those that a retry has stored twice or
+// behind later ones.
+//
+// A retry is known by its first record, because a client may add records to the batch or give it another
+// timestamp. Equal records count only while the client cannot know what became of the earlier batch.
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
-#include <tuple>
+#include <vector>
 
-#include "harness/core/timeline/event.h"
 #include "harness/core/timeline/traced_texts.h"
 #include "harness/core/timeline/trouble_history.h"
+#include "harness/core/timeline/write_notes.h"
 #include "sim/broker/replicated/oracle.h"
-#include "sim/cluster/cluster.h"
+#include "sim/kafka/wire/error_code.h"
 
 namespace wt::harness {
 
-class Retries {
+class Retries final : public Observer {
  public:
-  Retries(cluster::Cluster& cluster, EventList& events, TroubleHistory& history)
-      : cluster_(cluster), events_(events), history_(history) {}
+  Retries(cluster::Cluster& cluster, const TroubleHistory& history, WriteNotes& notes)
+      : cluster_(cluster), history_(history), notes_(notes) {}
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
-  void examine(Findings& found);
   void forget();
   // Returns "The client shop" if that one wrote some of the lost records with acks=0, and else nothing.
   std::string writer_without_acks(const broker::replicated::Loss& loss) const;
 
+  void on_kafka_arrival(const kafka::RequestContext& request) override;
+  void on_kafka_response(const kafka::RequestContext& request, const kafka::Reply& reply) override;
+  void on_append(const broker::Partition& leader, const formats::Entry& entry,
+                 const broker::AdmissionOptions& sender) override;
+  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
+
  private:
-  // The first of the two records that trace a write.
-  struct Writer {
-    std::string client;
-    std::string place;         // a Kafka topic, or a Pulsar topic with its partition
-    std::uint64_t detail = 0;  // the broker and the partition, or Pulsar's sequence id
+  enum class Response : std::uint8_t {
+    none,
+    error,
+    too_late,  // The client had left.
+    sent,      // It may have been lost on its way.
   };
-  // A batch without a producer id that is in the log, and that its client has not been told of.
-  struct Unacknowledged {
-    Writer writer;
-    formats::Entry entry;
-    TimeNs time_ns = 0;
-    std::int64_t searched_end = 0;
-    std::optional<std::int64_t> twin{};  // the offset of the other copy
-  };
-  // An entry that a leader began to append and never reported, because it crashed, was replaced or timed out.
-  struct Attempt {
-    Writer writer;
-    std::int64_t offset = 0;
-    std::int32_t leader_epoch = 0;
-    std::uint64_t retry_key = 0;
-    TimeNs time_ns = 0;
-    std::int64_t searched_end = 0;
-    std::optional<formats::Entry> twin{};
-  };
-  // The last entries of a log before a restart. Nobody knows which of them were acknowledged.
-  struct RestoredTail {
-    std::map<std::uint64_t, std::int64_t> offsets;  // by retry_key()
+  // The later batches that one connection has stored first.
+  struct Overtakers {
+    Placement first;
     std::int64_t end = 0;
-    std::int64_t searched_end = 0;
-    std::optional<Trouble> duplicate;
   };
+  // One batch of one request.
+  struct Send {
+    std::uint64_t number = 0;  // in the order of arrival
+    std::string client;
+    std::uint64_t connection = 0;
+    std::int32_t correlation_id = 0;
+    TimeNs time_ns = 0;
+    formats::BatchHeader header{};
+    Slice batch{};  // It gives way to `content` when that is needed.
+    std::optional<std::uint64_t> content{};
+    Response response = Response::none;
+    kafka::ErrorCode error = kafka::ErrorCode::kNone;
+    TimeNs response_ns = 0;
+    Placement place{};
+    Placement retry{};  // Its retry is there, while this request is still held up.
+    bool has_exact_retry = false;
+    std::map<std::uint64_t, Overtakers> overtakers{};  // by connection
+
+    std::uint64_t first_record();
+  };
+  using Sends = std::vector<Send>;
   struct OneWay {
     std::string client;
     std::int64_t begin = 0;
     std::int64_t end = 0;
   };
 
-  void add_kafka_write(const TraceRecord& record);
-  void add_pulsar_write(const TraceRecord& record);
-  void add_pulsar_drop(const TraceRecord& record);
-  void search_twin(Unacknowledged& write);
-  void search_twin(Attempt& attempt);
-  void add_restored_tail(const std::string& topic, std::int32_t partition);
-  static void search_twin(const broker::Partition& log, RestoredTail& tail);
+  void remember(std::uint64_t partition, Send send);
+  static void drop_displaced(Sends& sends, const broker::Partition& leader,
+                             const formats::EntryHeader& entry);
+  bool is_in_doubt(const Send& send) const;
+  bool is_retry(Send& earlier, Send& now) const;
+  void compare(Sends& sends, Send& now, const broker::Partition& leader, const formats::EntryHeader& entry);
+  void note_duplicate(const Send& first, std::int64_t other_offset, bool is_exact,
+                      const broker::Partition& leader, const formats::EntryHeader& entry);
+  void note_overtakers(const Send& first, const Send& now, const broker::Partition& leader,
+                       const formats::EntryHeader& entry);
 
   cluster::Cluster& cluster_;
-  EventList& events_;
-  TroubleHistory& history_;
-  Writer writer_;
-  std::deque<Unacknowledged> unacknowledged_;
-  std::deque<Attempt> attempts_;
-  std::map<std::pair<std::string, std::int32_t>, RestoredTail> restored_;
+  const TroubleHistory& history_;
+  WriteNotes& notes_;
+  std::map<std::uint64_t, Sends> sends_;  // by subject_key()
+  std::uint64_t last_number_ = 0;
+  std::map<std::uint64_t, bool> struck_;     // the connections on which a rule has acted
   std::map<std::uint64_t, OneWay> one_way_;  // the latest adjacent writes with acks=0, by subject_key()
-  // The entries of Pulsar messages, by the hash of partition and producer, the sequence id and the content.
-  std::map<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, std::optional<std::uint64_t>> messages_;
+  // The first of the two records that trace a write.
+  std::string writer_;
+  std::uint64_t written_partition_ = 0;
 };
 
 }  // namespace wt::harness

@@ -170,6 +170,8 @@ void Subscribers::add_start(const TraceRecord& record) {
   if (past.starts.contains(place_.partition)) past = {};
   past.began_ns = record.time_ns;
   const broker::Partition* const log = leader_log(cluster_, place_.topic, place_.partition);
+  if (const pulsar::TopicPtr topic = traced_topic(); topic != nullptr && topic->is_kept())
+    flows_.add_start(*topic->shared_partition(), place_.name, static_cast<std::int64_t>(record.a));
   const bool has_expired = log != nullptr && log->log_start_offset() == log->log_end_offset() &&
                            history_.expired_before.contains(subject_key(place_.topic, place_.partition));
   past.starts[place_.partition] = {static_cast<std::int64_t>(record.a),
@@ -199,6 +201,7 @@ void Subscribers::add_eviction(const TraceRecord& record) {
 }
 
 void Subscribers::add_departure(std::uint64_t key) {
+  flows_.add_departure(subject_key(place_.topic, place_.partition), place_.name);
   const pulsar::TopicPtr topic = traced_topic();
   const auto subscription = topic == nullptr ? nullptr : topic->find(place_.name);
   if (subscription == nullptr) return;
@@ -280,13 +283,14 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
   }
   const bool has_waited = now_ns - std::max(consumer.since_ns, history_.reset_ns) >= kSecond_ns;
   Note note{"", true, consumer.since_ns};
+  // The subscription forgets an expiry when its topic is unloaded.
   if (subscription.last().expired_ns > history_.reset_ns) {
-    note.cause = absl::StrCat("messages of ", log.identity().name(), " expired unacknowledged at ",
-                              moment_text(subscription.last().expired_ns, cluster_.kernel().epoch()),
-                              ", by their TTL or an administrator's request");
-  } else if (has_waited && now_ns - subscription.last().acked_ns >= kSecond_ns) {
-    note.cause = blocked_keys(subscription, consumer);
+    note.cause = flows_.expiry_text(log, subscription.name());
+  } else {
+    flows_.note_expiry(log, subscription.name());
   }
+  if (note.cause.empty() && has_waited && now_ns - subscription.last().acked_ns >= kSecond_ns)
+    note.cause = blocked_keys(subscription, consumer);
   if (note.cause.empty() && !known.has_received) {
     note.stands_alone = false;
     note.cause = cause_in_log(log, subscription, past);

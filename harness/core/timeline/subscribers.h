@@ -10,6 +10,7 @@
 #include "harness/core/timeline/event.h"
 #include "harness/core/timeline/late_retentions.h"
 #include "harness/core/timeline/mismatches.h"
+#include "harness/core/timeline/subscription_flows.h"
 #include "harness/core/timeline/traced_texts.h"
 #include "harness/core/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
@@ -24,8 +25,8 @@ namespace wt::harness {
 
 class Subscribers {
  public:
-  Subscribers(cluster::Cluster& cluster, EventList& events, TroubleHistory& history)
-      : cluster_(cluster), events_(events), history_(history), late_retentions_(cluster) {}
+  Subscribers(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, SubscriptionFlows& flows)
+      : cluster_(cluster), events_(events), history_(history), flows_(flows), late_retentions_(cluster) {}
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
   // Notes how the attached consumers are doing. Those that leave are noted when they do.
@@ -108,6 +109,7 @@ class Subscribers {
   cluster::Cluster& cluster_;
   EventList& events_;
   TroubleHistory& history_;
+  SubscriptionFlows& flows_;
   LateRetentions late_retentions_;
   Place place_;
   std::map<std::pair<std::string, std::string>, Past> subscriptions_;  // by topic and name

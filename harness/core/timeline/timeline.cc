@@ -1,6 +1,7 @@
 #include "harness/core/timeline/timeline.h"
 
 #include <array>
+#include <deque>
 #include <utility>
 
 #include "harness/core/timeline/client_troubles.h"
@@ -33,7 +34,16 @@ class Timeline::Observer final : public TraceObserver {
         coordinators_(cluster, events, history),
         kernel_(cluster.kernel()),
         events_(events),
-        faults_only_(options.faults_only) {}
+        faults_only_(options.faults_only) {
+    history.links_hold_back = !cluster.options().link_latency.is_zero();
+    if (options.requests || !faults_only_) {
+      observations_.emplace_back(cluster.kernel(), requests);
+      observations_.emplace_back(cluster.kernel(), pulsar);
+    }
+    if (faults_only_) return;
+    observations_.emplace_back(cluster.kernel(), servers);
+    clients.attach(observations_);
+  }
 
   void on_text(std::uint64_t hash, std::string_view text) override { texts_.add(hash, text); }
   void on_record(const TraceRecord& record) override {
@@ -76,6 +86,7 @@ class Timeline::Observer final : public TraceObserver {
   TracedTexts texts_;
   // Recent labels that no writer knows, by their hash. A produce traces about ten such records.
   std::array<const LabelInfo*, 256> ignored_{};
+  std::deque<Observation> observations_;
 };
 
 Timeline::Timeline(cluster::Cluster& cluster, const TimelineOptions& options)
@@ -108,6 +119,7 @@ Timeline::~Timeline() {
 
 void Timeline::follow_requests() {
   follows_requests_ = true;
+  observer_->servers.leave_out_requests();
   observer_->incidents.leave_out_requests();
   cluster_.controls().watcher = &observer_->requests;
   cluster_.pulsar_watcher() = &observer_->pulsar;
@@ -182,7 +194,6 @@ void Timeline::on_execute(std::string_view request) {
   if (std::exchange(client_leaves_, false) || (is_healing_ && !command_.contains("client"))) command_.clear();
   cluster::Fields fields(command_);
   const std::string name = fields.text("do", "");
-  if (name == "track_requests" && fields.flag("on", false)) follow_requests();
   // Some commands change nothing, and of topics the controller's event says more.
   const bool is_quiet = name.empty() || name == "track_requests" || name == "clear_requests" ||
                         name == "read_records" || name == "create_topic" || name == "delete_topic" ||
@@ -196,6 +207,7 @@ void Timeline::on_execute(std::string_view request) {
 void Timeline::on_executed(std::string_view response) {
   const cluster::json::object command = std::exchange(command_, {});
   const bool failed = response.starts_with(R"({"error")");
+  if (cluster_.controls().requests.on() && !follows_requests_) follow_requests();
   if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
   if (command_event_ == 0) return;
   if (!failed && cluster::Fields(command).text("do", "") == "reset") forget_troubles();
@@ -207,6 +219,7 @@ void Timeline::on_executed(std::string_view response) {
 void Timeline::forget_troubles() {
   TroubleHistory& history = observer_->history = {};
   history.reset_ns = cluster_.kernel().now();
+  history.links_hold_back = !cluster_.options().link_latency.is_zero();
   observer_->clients.forget();
   if (const cluster::Replication* const replication = cluster_.replication())
     history.first_loss = replication->oracle().dropped_losses() + std::ssize(replication->oracle().losses());

@@ -16,8 +16,11 @@ constexpr auto kTroubleNames = std::to_array<std::pair<const char*, const char*>
     {"fenced", "fenced producers"},
     {"refused", "refusals"},
     {"duplicate", "writers of duplicates"},
+    {"reordered", "writers whose records are out of order"},
     {"lso", "transactions that hold a partition"},
     {"silent", "consumers that miss records"},
+    {"repeated", "consumers that get records again"},
+    {"aborted", "consumers of aborted records"},
     {"group", "troubled groups"},
     {"subscription", "troubled subscriptions"},
 });

@@ -21,8 +21,11 @@ struct Trouble {
     fenced,
     refused,
     duplicate,
+    reordered,
     lso,
     silent,
+    repeated,
+    aborted,
     group,
     subscription
   };
@@ -30,8 +33,9 @@ struct Trouble {
   std::string text;
   std::vector<std::string> partitions{};  // such as "orders-1"
   TimeNs time_ns = 0;                     // When it began, or 0 if that is unknown. A report opens there.
-  std::string
-      error{};  // The error that a refused client got. Unlike the text, it is the same for other clients.
+  // The error that a refused client got, or a word that begins with "flow." for what has happened to records.
+  // Unlike the text, it is the same for other clients.
+  std::string error{};
 };
 
 // Collects troubles, and gives the partitions that have one cause one sentence.

@@ -80,6 +80,8 @@ struct TroubleHistory {
   std::map<std::uint64_t, std::int64_t>
       expired_before;  // where retention has moved a log's start, by subject_key()
   TimeNs reset_ns = 0;
+  TimeNs broker_down_ns = 0;       // when a broker last crashed or stopped
+  bool links_hold_back = false;    // A response that has left its broker may never have arrived.
   TimeNs metadata_changed_ns = 0;  // No leader was elected later.
   std::int64_t first_loss = 0;     // The oracle's losses before this one precede a reset.
 };

@@ -130,9 +130,10 @@ WaitingMembers::Wait WaitingMembers::wait_for(const std::string& id, const Membe
     wait.cause = joining_cause(member, membership.awaited(), is_gone(membership.awaited()));
     wait.is_passing = true;
   } else if (holder == &member && !has_fetched(id, member)) {
-    wait.cause =
-        "it has joined but has not fetched them, as when the application stops polling or pauses its "
-        "consumer";
+    const std::string failure = defects_.failed_lookup(id, member.client);
+    wait.cause = "it has joined but has not fetched them, " +
+                 (failure.empty() ? "as when the application stops polling or pauses its consumer"
+                                  : "because " + failure);
     wait.is_passing = true;
   } else if (holder == nullptr && std::ranges::all_of(membership.members, &Membership::Member::is_settled)) {
     const auto count = past.partition_counts.find(partition.first);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/timeline/defect_traces.h"
 #include "harness/core/timeline/membership.h"
 #include "harness/core/timeline/traced_texts.h"
 #include "harness/core/timeline/trouble_history.h"
@@ -20,8 +21,8 @@ class WaitingMembers {
   // Returns the offset up to which a group has fetched a partition, or -1.
   using Fetched = std::function<std::int64_t(const std::string& group, const broker::Partition& log)>;
 
-  WaitingMembers(cluster::Cluster& cluster, Fetched fetched)
-      : cluster_(cluster), fetched_(std::move(fetched)) {}
+  WaitingMembers(cluster::Cluster& cluster, const DefectTraces& defects, Fetched fetched)
+      : cluster_(cluster), defects_(defects), fetched_(std::move(fetched)) {}
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
   // A member has been told its partitions.
@@ -66,6 +67,7 @@ class WaitingMembers {
                  Waits& waits) const;
 
   cluster::Cluster& cluster_;
+  const DefectTraces& defects_;
   Fetched fetched_;
   std::map<std::string, Group> groups_;
 };

@@ -4,10 +4,11 @@
 
 /** @type {Record<string, string>} */
 const troubleLabels = {lost: 'Lost records', leader: 'Unavailable', fenced: 'Fenced', refused: 'Refused', duplicate: 'Duplicate',
-                       lso: 'Stuck LSO', silent: 'Not received', group: 'Stuck group', subscription: 'Subscription'};
+                       reordered: 'Out of order', lso: 'Stuck LSO', silent: 'Not received', repeated: 'Received again',
+                       aborted: 'Aborted records', group: 'Stuck group', subscription: 'Subscription'};
 
 /** @param {Trouble} trouble */
-const troubleColour = ({kind}) => ['lost', 'leader', 'fenced', 'refused', 'duplicate'].includes(kind) ? 'bad' : 'warn';
+const troubleColour = ({kind}) => ['lost', 'leader', 'fenced', 'refused', 'duplicate', 'reordered'].includes(kind) ? 'bad' : 'warn';
 
 /** @param {Trouble} trouble */
 function buildTrouble(trouble) {

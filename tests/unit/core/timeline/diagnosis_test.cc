@@ -168,8 +168,18 @@ TEST_CASE("a diagnosis stays short however much is wrong") {
   CHECK(troubles[2].partitions == std::vector<std::string>{"wide-2", "wide-3", "wide-4"});
   rig.run("crash_broker", R"("broker":2)");
   CHECK(rig.live() ==
-        "diagnosis:\n  wide-0 has had no leader for 1.0 s: broker 2 is down. This also affects 39 other "
-        "partitions.\n");
+        "diagnosis:\n  wide-0 has had no leader for 1.0 s: broker 2 is down. No other broker can take over, "
+        "because the partition has a single replica. This also affects 39 other partitions.\n");
+}
+
+TEST_CASE("a single replica is blamed only if another broker could have taken over") {
+  Rig rig({}, GENERATE(false, true));
+  const bool is_single = GENERATE(false, true);
+  rig.run("create_topic", is_single ? R"("name":"pay","replicas":[2])" : R"("name":"pay","replicas":[2,3])");
+  if (!is_single) rig.run("crash_broker", R"("broker":3)");
+  rig.run(GENERATE("crash_broker", "pause_broker"), R"("broker":2)");
+  CHECK_THAT(rig.at_the_end(), Contains("leader"));
+  CHECK(Contains("the partition has a single replica").match(rig.at_the_end()) == is_single);
 }
 
 TEST_CASE("the live diagnosis of a large cluster is reused for nine calls, or until a command") {

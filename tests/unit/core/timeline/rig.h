@@ -18,7 +18,9 @@ inline cluster::ClusterOptions options_of(bool replicated) {
 
 struct Rig {
   explicit Rig(const TimelineOptions& options = {}, bool replicated = false)
-      : simulated(options_of(replicated)), timeline(simulated, options) {
+      : Rig(options_of(replicated), options) {}
+  Rig(const cluster::ClusterOptions& cluster, const TimelineOptions& options)
+      : simulated(cluster), timeline(simulated, options) {
     simulated.start_without_listeners();
     pass(1);
     run("create_topic", R"("name":"orders","partitions":1)");
@@ -35,6 +37,9 @@ struct Rig {
     pass(1);
   }
   void write() { run("write_records", R"("topic":"orders","records":[{"value":"a"}])"); }
+  void write(int records) {
+    for (int i = 0; i < records; ++i) write();
+  }
   void add_producer(const std::string& name) {
     run("add_client", R"("kafka_producer":{"transactional_id":"billing"},"name":")" + name + "\"");
   }
@@ -56,6 +61,14 @@ struct Rig {
   }
   std::string live() { return diagnosis_text(timeline.diagnose(kWhileRunning)); }
   std::string at_the_end() { return diagnosis_text(timeline.diagnose(kAtTheEnd)); }
+  // Returns the sentences about records, each behind its error word.
+  std::string flows() {
+    std::string text;
+    for (const Trouble& one : timeline.all_troubles(kAtTheEnd)) {
+      if (one.error.starts_with("flow.")) text += (text.empty() ? "" : "\n") + one.error + ": " + one.text;
+    }
+    return text;
+  }
 
   SimulatedCluster simulated;
   Timeline timeline;

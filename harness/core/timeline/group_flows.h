@@ -1,0 +1,112 @@
+// Follows how far each Kafka group or lone consumer has read each partition, to name the records that it
+// skips or receives again. A jump counts only if an event explains it, because otherwise it is the
+// application's seek.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "harness/core/timeline/aborted_reads.h"
+#include "harness/core/timeline/commit_history.h"
+#include "harness/core/timeline/event.h"
+#include "harness/core/timeline/flow_notes.h"
+#include "harness/core/timeline/log_facts.h"
+#include "harness/core/timeline/trouble_history.h"
+#include "sim/broker/replicated/oracle.h"
+#include "sim/faults/observer.h"
+
+namespace wt::harness {
+
+// One partition of a Fetch.
+struct FetchedPart {
+  const std::string& group;  // It is empty if it is not known.
+  const std::string& name;   // It tells the readers without a group apart.
+  const std::string& client;
+  std::uint64_t connection = 0;
+  Isolation isolation = Isolation::read_uncommitted;
+  const std::string& topic;
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+  std::int64_t end = 0;
+};
+
+class GroupFlows final : public Observer {
+ public:
+  // Says how far the readers have come whose group is not known.
+  using UnnamedEnd = absl::FunctionRef<std::int64_t(const broker::Partition&)>;
+
+  GroupFlows(cluster::Cluster& cluster, EventList& events, const TroubleHistory& history);
+
+  void add_read(const FetchedPart& read, UnnamedEnd unnamed_end);
+  // The Fetch got OFFSET_OUT_OF_RANGE.
+  void add_outside(const FetchedPart& read, const broker::Partition& log);
+  // An OffsetFetch has returned that offset, or -1. `partition` is a subject_key().
+  void add_lookup(const std::string& group, const std::string& client, std::uint64_t partition,
+                  std::int64_t commit);
+  void add_loss(const broker::replicated::Loss& loss);
+  void examine(Findings& found);
+  void forget();
+
+  void on_kafka_request(const kafka::RequestContext& request) override;
+  void on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
+                        std::int64_t offset) override;
+  void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) override;
+  void on_intervention(const Intervention& intervention) override;
+
+ private:
+  struct Event {
+    std::int64_t offset = 0;
+    TimeNs time_ns = 0;
+    std::string client{};
+  };
+  struct Flow {
+    Uuid topic_id;
+    TimeNs compared_ns = 0;  // when `topic_id` was last compared with the log's
+    std::int64_t first = -1;
+    std::int64_t end = -1;       // It has come so far, and has received the records from `first` on.
+    std::int64_t position = -1;  // where its latest Fetch has ended
+    std::string client;
+    std::uint64_t connection = 0;
+    CommitHistory commits;
+    std::optional<Lapse> repeat;
+    // These wait for the Fetch that shows their effect.
+    std::optional<Event> lookup;
+    std::optional<Event> outside;
+    std::optional<Event> expiry;
+    std::optional<Event> loss;
+    std::optional<Event> former_topic;  // how far it had come there, if its reader has outlived that topic
+  };
+  using Key = std::pair<std::uint64_t, std::uint64_t>;  // subject_key(), and a hash of the group or name
+
+  Flow& flow_of(const FetchedPart& read);
+  void follow_topic(Flow& flow, const broker::Partition& log) const;
+  std::optional<Event> take_lookup(Flow& flow, const FetchedPart& read) const;
+  std::optional<Lapse> start_in_new_topic(const Flow& flow, const FetchedPart& read, bool has_asked) const;
+  std::optional<Lapse> go_on_after_outside(Flow& flow, const FetchedPart& read,
+                                           const broker::Partition& log) const;
+  std::optional<Lapse> start_without_commit(Flow& flow, const FetchedPart& read, TimeNs lookup_ns) const;
+  std::optional<Lapse> resume_at_commit(Flow& flow, const FetchedPart& read, const broker::Partition& log,
+                                        UnnamedEnd unnamed_end) const;
+  std::optional<Lapse> judge_position(Flow& flow, const FetchedPart& read, const broker::Partition& log,
+                                      UnnamedEnd unnamed_end) const;
+  void add_commits(const kafka::RequestContext& request, const auto& commit, bool is_transactional);
+  std::string at(TimeNs time_ns) const;
+
+  cluster::Cluster& cluster_;
+  EventList& events_;
+  const TroubleHistory& history_;
+  FlowNotes notes_;
+  AbortedReads aborted_;
+  std::map<Key, Flow> flows_;
+  // When a client last asked for the end of a log, by subject_key() and the hash of its id.
+  std::map<Key, TimeNs> asked_for_end_ns_;
+  // The expiries of one group in one instant share an event.
+  std::uint64_t expiry_event_ = 0;
+  std::int64_t expired_offsets_ = 0;
+};
+
+}  // namespace wt::harness

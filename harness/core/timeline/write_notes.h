@@ -1,0 +1,61 @@
+// The duplicates and reorderings that retries have caused. Each is noted when a leader appends it, so it
+// outlasts its topic, and counts once the log is known to have taken that entry.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+
+#include "harness/core/timeline/log_facts.h"
+#include "harness/core/timeline/trouble.h"
+#include "sim/faults/observer.h"
+
+namespace wt::harness {
+
+// `convert` requires a scenario to repeat the duplicates without an error word, so these have one: those with
+// another timestamp, after a response that has left the broker, or in a topic that is gone.
+inline constexpr const char* kDuplicateWord = "flow.duplicate";
+inline constexpr const char* kReorderedWord = "flow.reordered";
+
+class WriteNotes final : public Observer {
+ public:
+  struct Note {
+    Trouble::Kind kind = Trouble::Kind::duplicate;
+    std::string writer;
+    std::string text;
+    const char* error = "";
+    TimeNs time_ns = 0;
+    std::uint64_t doubt = 0;  // the number of the first request, if it has one
+  };
+
+  explicit WriteNotes(cluster::Cluster& cluster) : cluster_(cluster) {}
+
+  // The note is about the entry that the leader is appending.
+  void add(const broker::Partition& leader, const formats::EntryHeader& entry, Note note);
+  // The note is certain, and replaces the others of its kind about that writer in that partition.
+  void add_certain(const std::string& partition, Note note);
+  // These concern the notes about a request whose successful response has come after all.
+  void mark_answered(std::uint64_t doubt);
+  void withdraw(std::uint64_t doubt);
+  void examine(Findings& found) const;
+  void forget();
+
+  void on_append(const broker::Partition& leader, const formats::Entry& entry,
+                 const broker::AdmissionOptions& sender) override;
+  void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) override;
+
+ private:
+  struct Kept {
+    Note note;
+    std::string partition;
+    Placement place{};  // It is empty for a note that was certain from the start.
+  };
+
+  static void keep(std::deque<Kept>& notes, Kept kept);
+
+  cluster::Cluster& cluster_;
+  std::deque<Kept> stored_;
+  std::deque<Kept> open_;  // No leader has said that their entries are stored.
+};
+
+}  // namespace wt::harness
