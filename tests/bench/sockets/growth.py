@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Checks that each measured operation needs at most 15 times the CPU time and memory for ten times the input.
 
-Diagnosing and converting a recording may need only 12 times as much. A restart is measured in instructions, with valgrind,
-because only the smaller cluster fits into the processor's cache.
+Diagnosing and converting a recording may need only 12 times as much. A restart is measured in instructions, with
+valgrind, because only the smaller cluster fits into the processor's cache.
 """
 from __future__ import annotations
 
