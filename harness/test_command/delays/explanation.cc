@@ -165,6 +165,8 @@ search::Outcome Explainer::explain() {
   } else {
     reproduce();
     if (failing_ && !failing_->trial.faults.empty()) shrink();
+    // The events of a test alone cannot be compared with those that it has in its suite.
+    if (failing_ && is_alone_ && !passing_ && runs_ < kMaxRuns) fails({.seed = failing_->trial.seed});
   }
   search::Outcome outcome{.seed = failure_.seed, .verdict = {oracle::VerdictKind::test_fails, failure_.test}};
   if (!failing_) {
