@@ -29,14 +29,14 @@ TEST_CASE("an invalid escape stays in an env file, and is refused in a propertie
 }
 
 TEST_CASE("a backslash at the end of a line swallows no setting of an image, and names another variable") {
-  using Lines = std::vector<std::string>;
+  using Assignments = std::vector<std::string>;
   CHECK(env_file_as_read({"A=C:\\", "KAFKA_NUM_PARTITIONS=3", "B=b # in C:\\", "export clusterName=west"}) ==
-        Lines{"A=C:\\", "B=b", "KAFKA_NUM_PARTITIONS=3", "clusterName=west"});
+        Assignments{"A=C:\\", "B=b", "KAFKA_NUM_PARTITIONS=3", "clusterName=west"});
   CHECK(env_file_as_read({"A=User:\\", "CN=shop"}) ==
-        Lines{"A=User:CN=shop",
-              "1: A continues after a backslash with a line that Compose reads as another variable"});
+        Assignments{"A=User:CN=shop",
+                    "1: A continues after a backslash with a line that Compose reads as another variable"});
   CHECK(env_file_as_read({"A=x \\", "  username=a,\\", "  KAFKA_PORT://:1", "B='User:\\", "CN=shop'"}) ==
-        Lines{"A=x username=a,KAFKA_PORT://:1", "B=User:CN=shop"});
+        Assignments{"A=x username=a,KAFKA_PORT://:1", "B=User:CN=shop"});
   std::istringstream input("a=\\\nclusterName=west");
   CHECK(read_properties(input).value().at("a").value == "clusterName=west");
 }
