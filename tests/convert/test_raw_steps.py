@@ -39,8 +39,8 @@ class RawSteps(Conversions):
         self.run_edited(r"cluster \{([^}]*)\}", r"cluster { \1 seed: 99 }\n" + earlier, code=0)
 
     def test_a_reordering_needs_its_fault(self):
-        self.assert_in_order(self.scenario_of("overtaken_retry"), '"keyBase64":"/w==","value":"a"', "NOT_ENOUGH_REPLICAS",
-                             '"value":"b"', '"value":"c"', '"value":"a"')
+        self.assert_in_order(self.scenario_of("overtaken_retry"), '"keyBase64":"/w==","value":"a"',
+                             "NOT_ENOUGH_REPLICAS", '"value":"b"', '"value":"c"', '"value":"a"')
         self.assert_needs_its_fault()
 
     def test_expects_no_response_to_a_dropped_send(self):
