@@ -86,7 +86,7 @@ int convert_recording(const ConvertArguments& arguments) {
     }
   }
   if (conversion.scenario.about.empty())
-    result = convert::best_reproduction(std::move(conversion), *transcript, *journal);
+    result = convert::best_reproduction(conversion, *transcript, *journal);
   const std::vector<std::string>& missing = result.missing;
   if (result.dropped_faults > 0)
     conversion.difference =
