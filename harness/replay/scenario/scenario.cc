@@ -151,6 +151,12 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
     if (step.background && step.name.empty())
       return at_line(step.line, "What goes on in the background needs a name.");
   }
+  const auto raw =
+      std::ranges::find_if(out.steps, [](const Step& one) { return one.call.contains("pulsar_connection"); });
+  if (raw != out.steps.end() && std::ranges::count(out.steps, "judge", &Step::word) > 0)
+    return at_line(
+        raw->line,
+        "The history checker cannot follow a 'pulsar_connection', so a scenario with one has no 'judge'.");
   return out;
 }
 

@@ -338,9 +338,6 @@ Result<Nothing> add_client(const Context& context, const NewClientRequest& reque
       options.consumer && options.consumer->member.protocol == clients::GroupProtocol::streams;
   if (streams && image != nullptr && !image->features().contains("streams.version"))
     return invalid("A streams group needs the feature 'streams.version', which this cluster does not have.");
-  if (options.pulsar_connection && context.cluster.kernel().observer() != nullptr)
-    return invalid(
-        "The history checker cannot follow a 'pulsar_connection', so a judged run cannot have one.");
   if (context.clients.find(request.name) != nullptr)
     return Failure{"already_exists", "There is a client '" + request.name + "'."};
   context.clients.add(options);

@@ -82,7 +82,7 @@ TEST_CASE("a wrong raw Pulsar command is refused with its reason") {
   CHECK_THAT(problem(R"(command: 'FLOW' body: '{"permits":1}')"), Catch::Contains("messagePermits"));
   CHECK_THAT(problem(R"(command: 'SEND' body: '{"batch":[{"paylaod":""}]}')"), Catch::Contains("paylaod"));
   CHECK_THAT(
-      played("step { add_client { name: 'c' pulsar_connection { broker: 1 } } } step { judge {} }").problem,
+      problem_of("step { add_client { name: 'c' pulsar_connection { broker: 1 } } } step { judge {} }"),
       Catch::Contains("cannot follow a 'pulsar_connection'"));
 }
 
