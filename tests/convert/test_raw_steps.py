@@ -28,7 +28,7 @@ class RawSteps(Conversions):
                                  "expired_transactional_id": "INVALID_PRODUCER_ID_MAPPING",
                                  "offset_out_of_range": "OFFSET_OUT_OF_RANGE"}.items():
             with self.subTest(situation):
-                self.assertIn(f'"errorCode":"{error}"', self.scenario_of(situation))
+                self.assertRegex(self.scenario_of(situation), f'[eE]rrorCode":"{error}"')
 
     def test_names_the_ids_of_a_stale_generation(self):
         self.assert_in_order(self.scenario_of("stale_generation"), 'send { client: "shop"', 'key: "zombie.member"',
