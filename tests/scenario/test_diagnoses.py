@@ -21,6 +21,7 @@ UNNAMED = {
         "late_batch_of_older_epoch": ["REQUEST_TIMED_OUT"],
         "new_epoch_makes_duplicate": ["NETWORK_EXCEPTION"],
         "pulsar_receipt_of_acknowledgement_lost": ["ServiceNotReady"],
+        "raw_pulsar_commands": ["Disconnected", "Timeout"],
         "sequence_after_lost_batch": ["REQUEST_TIMED_OUT"],
     },
     "The client cannot decode a message that it has received.": {

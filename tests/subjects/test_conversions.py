@@ -46,7 +46,7 @@ class Conversions(ClientTest):
         consumer = self.subscribe("t", schema=order(REQUIRED))
         self.pulsar.create_producer("t", schema=order()).send(b"a")
         consumer.acknowledge(consumer.receive(PATIENCE_S * 1000))
-        self.assert_scenario_has("backlog: 0", "consumers have no schemas")
+        self.assert_scenario_has('command: "SUBSCRIBE"', "schemaData", 'command: "ACK"', "backlog: 0")
 
     def test_a_namespace_and_a_topic_that_grows(self):
         self.serve()
@@ -54,7 +54,7 @@ class Conversions(ClientTest):
         for method, partitions in (("PUT", 1), ("POST", 2)):
             self.admin(method, "persistent/public/shop/t/partitions", partitions)
         self.pulsar.create_producer("public/shop/t-partition-1").send(b"a")
-        self.assert_scenario_has("namespaces/public/shop", 'body: "2"', "partition: 1")
+        self.assert_scenario_has("namespaces/public/shop", "body: '2'", "partition: 1")
 
     def test_the_registry_at_both_of_its_addresses(self):
         self.serve("--topic", "t")

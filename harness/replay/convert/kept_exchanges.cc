@@ -136,8 +136,9 @@ class Selection {
       kept_[index] = true;
       return;
     }
-    if (exchange.asked.time_ns - wire_.exchanges[run.last_kept].asked.time_ns >
-        longest_silence_ns(exchange)) {
+    const DurationNs silence_ns = exchange.asked.time_ns - wire_.exchanges[run.last_kept].asked.time_ns;
+    const DurationNs limit_ns = longest_silence_ns(exchange);
+    if (silence_ns > limit_ns) {
       kept_[run.last] = true;
       run.last_kept = run.last;
     }

@@ -59,9 +59,11 @@ TEST_CASE("a report of damage is a finding unless a step has caused it") {
     step { judge {} })");
   clients::History history;
   SimulatedStage stage(steps.options, history);
-  // The player's own witness takes the place of this one, which so misses the damage.
-  const check::Witness replaced(stage.cluster(), history);
-  const DamageWatch unaware(stage.cluster(), replaced);
+  // This witness watches another cluster, and so misses the damage.
+  clients::History other_history;
+  SimulatedStage other(steps.options, other_history);
+  const check::Witness elsewhere(other.cluster(), other_history);
+  const DamageWatch unaware(stage.cluster(), elsewhere);
   CHECK(play(steps, stage, history).problem == "");
   CHECK(unaware.false_alarm().value() ==
         "A broker reports damage in t-0 that no step has caused: the binding of the partition is lost.");

@@ -127,7 +127,7 @@ TEST_CASE("the example of every command runs, and its response has the declared 
   // These examples need something that the prepared cluster lacks, or have.
   const std::map<std::string, int> other_status = {
       {"end_advance", 404},    {"get_operation", 404},     {"get_schema", 404}, {"crash_bookie", 404},
-      {"restart_bookie", 404}, {"begin_transaction", 422}, {"transform", 422}};
+      {"restart_bookie", 404}, {"begin_transaction", 422}, {"transform", 422},  {"pulsar_request", 404}};
   std::optional<ExampleCluster> cluster;
   for (const Command* command : every_command()) {
     const std::string name = command->method_name();

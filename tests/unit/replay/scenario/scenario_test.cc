@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "absl/strings/str_replace.h"
 #include "harness/replay/scenario/play.h"
 #include "tests/catch.h"
 
@@ -194,7 +195,7 @@ TEST_CASE("formatting keeps comments and items wherever they stand") {
 }
 
 // A brace in a description is a placeholder or JSON that was not put into words, unless it belongs to a
-// schema or an HTTP body.
+// schema, an HTTP body or a saved name.
 static Step without_schema(Step step) {
   if (step.word() == "registry_request" || step.word() == "pulsar_admin_request") step.call.erase("body");
   for (const char* kind : {"pulsar_producer", "pulsar_consumer"}) {
@@ -218,7 +219,7 @@ TEST_CASE("a story is the same after it was written and read again") {
     CHECK_FALSE(scenario->name.empty());
     CHECK_FALSE(scenario->about.empty());
     for (const Step& step : scenario->steps)
-      CHECK(in_words(without_schema(step)).find('{') == std::string::npos);
+      CHECK(absl::StrReplaceAll(in_words(without_schema(step)), {{"${", ""}}).find('{') == std::string::npos);
   }
 }
 
