@@ -52,6 +52,8 @@ COMPAT_HEAD = f"""// {NOTICE}
 // The part of wavetank/api.h that keeps programs of earlier releases compiling. Only that header includes it.
 #pragma once
 
+#include "wavetank/api.h"  // NOLINT(misc-header-include-cycle): the linter compiles this header by itself.
+
 // clang-format off"""
 
 

@@ -3,6 +3,8 @@
 // The part of wavetank/api.h that keeps programs of earlier releases compiling. Only that header includes it.
 #pragma once
 
+#include "wavetank/api.h"  // NOLINT(misc-header-include-cycle): the linter compiles this header by itself.
+
 // clang-format off
 WAVETANK_BIND_ONLY(wavetank::api::KafkaProducer,
     &wavetank::api::KafkaProducer::idempotent,
