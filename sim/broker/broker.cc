@@ -168,6 +168,7 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
                                            controller::storage_profile_of(image, topic.name));
     auto partition = std::make_shared<Partition>(process_, rules_, std::move(identity), std::move(log));
     partition->set_settings(settings_of(image, topic));
+    if (const auto snapshot = options_.snapshots.extract(key)) partition->set_snapshot(snapshot.mapped());
     mine = partitions_.emplace(key, std::move(partition)).first;
   }
   Replicas* const replicas = mine->second->replicas();

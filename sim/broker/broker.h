@@ -61,6 +61,7 @@ struct BrokerOptions {
   ScanLimits scans;
   Access access;
   std::string pulsar_retention;  // The JSON text of the policy that holds where no other is set.
+  ProducerSnapshots snapshots;  // What Kafka would load in the place of a restarted broker of the shared log.
 };
 
 class Broker final : public ProcessPart, public controller::MetadataListener {

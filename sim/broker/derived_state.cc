@@ -70,6 +70,14 @@ void DerivedState::replace_before(const CompactedState& compacted) {
   clean_end_ = compacted.end;
 }
 
+ProducerStates DerivedState::take_producers_before(std::int64_t offset) {
+  ProducerStates taken = producers_.take_before(offset);
+  taken.for_each([this](std::int64_t id, const ProducerEntry&) {
+    transactions_.forget({TransactionKind::kafka, static_cast<std::uint64_t>(id)});
+  });
+  return taken;
+}
+
 void DerivedState::clear() {
   const SegmentLimits limits = limits_;
   *this = DerivedState();

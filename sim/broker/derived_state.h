@@ -57,6 +57,8 @@ class DerivedState {
     producers_.expire(now_ms, expiration_ms);
     publishers_.expire(now_ms, kPublisherExpiration_ms, in_use);
   }
+  // See ProducerStates::take_before. Their open transactions go with them.
+  ProducerStates take_producers_before(std::int64_t offset);
   // As if there was no log; the limits stay.
   void clear();
 

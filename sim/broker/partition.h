@@ -16,6 +16,7 @@
 
 #include "sim/broker/derived_state.h"
 #include "sim/broker/partition_log.h"
+#include "sim/broker/producer_snapshot.h"
 #include "sim/broker/verifications.h"
 #include "sim/faults/rules.h"
 #include "sim/formats/records/batch_validation.h"
@@ -248,6 +249,13 @@ class Partition : public std::enable_shared_from_this<Partition> {
   const TransactionIndex& transactions() const noexcept { return state_.transactions(); }
   const PublisherStates& publishers() const noexcept { return state_.publishers(); }
   void expire_producers(std::int64_t now_ms);
+  const Segments& segments() const noexcept { return state_.segments(); }
+  // What a Kafka broker with this log would load after such an end of its process.
+  ProducerSnapshot snapshot_after(Shutdown shutdown) const {
+    return ProducerSnapshot::of(state_, log_start_, shutdown);
+  }
+  // What this broker has loaded at its restart, or would have loaded with a log of its own.
+  void set_snapshot(const ProducerSnapshot& snapshot) noexcept { snapshot_ = snapshot; }
 
   void listen(PartitionListener& listener) { listeners_.insert_back(listener); }
   void unlisten(PartitionListener& listener) { listeners_.erase(listener); }
@@ -297,6 +305,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
   formats::BatchVerdict validate_and_rebuild(const Slice& records, formats::AppendOrigin origin) const;
   Refusal refusal_before(const AdmissionOptions& options) const;
   void judge(Write& write, Group& group);
+  // Returns the verdict on a retry of a batch that `snapshot_` lacks.
+  SequenceVerdict judge_forgotten(const SequenceVerdict& duplicate) const;
   void take_ready(Write& write, Group& group);
   // Whether records of a transaction may be written, as far as their producer is `known`.
   Refusal check_transaction(const formats::EntryHeader& batch, const AdmissionOptions& options,
@@ -343,6 +353,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   std::int64_t high_watermark_ = 0;
   std::int64_t last_stable_ = 0;
   DerivedState state_;
+  ProducerSnapshot snapshot_;
   VerificationGuards guards_;
   bool retaining_ = false;
   std::int64_t held_until_ = 0;  // retention was held up; not worth another look before the log ends there

@@ -78,6 +78,8 @@ class PartitionLog {
   // Moves the log start forward; idempotent. The state is kept first where a later open would miss what the
   // entries told that go now.
   virtual Task<Status> trim(std::int64_t new_start_offset, const DerivedState& state) = 0;
+  // Retention has let go of the segments that end at or before the offset, whose entries are trimmed.
+  virtual void trim_segments(std::int64_t /*offset*/) {}
 
   // Where the first entry begins that somebody still holds on to, whoever may be connected. What is before it
   // may go.

@@ -91,6 +91,7 @@ void ProducerStates::apply(const formats::EntryHeader& batch, std::int32_t coord
     entry.batches.clear();
   }
   entry.last_seen_ms = batch.max_timestamp;
+  entry.last_offset = batch.last_offset();
   if (batch.control) {
     entry.coordinator_epoch = coordinator_epoch;
     if (entry.open_transaction_first_offset) open_transactions_.erase(*entry.open_transaction_first_offset);
@@ -111,6 +112,18 @@ std::size_t ProducerStates::expire(std::int64_t now_ms, std::int64_t expiration_
     const ProducerEntry& entry = item.second;
     return !entry.open_transaction_first_offset && now_ms - entry.last_seen_ms >= expiration_ms;
   });
+}
+
+ProducerStates ProducerStates::take_before(std::int64_t offset) {
+  ProducerStates taken;
+  for (auto next = producers_.begin(); next != producers_.end();) {
+    const auto one = next++;
+    if (one->second.last_offset >= offset) continue;
+    if (const std::optional<std::int64_t> first = one->second.open_transaction_first_offset)
+      taken.open_transactions_.insert(open_transactions_.extract(*first));
+    taken.producers_.insert(producers_.extract(one));
+  }
+  return taken;
 }
 
 std::optional<std::int64_t> ProducerStates::first_unstable_offset() const {

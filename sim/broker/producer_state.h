@@ -34,6 +34,8 @@ struct ProducerEntry {
   std::int64_t last_seen_ms = -1;      // timestamp of the newest batch, for expiry
   std::optional<std::int64_t> open_transaction_first_offset;
   std::int32_t coordinator_epoch = -1;
+  // The offset of its latest batch or marker. Only the replicated log needs it, so no checkpoint has it.
+  std::int64_t last_offset = -1;
 };
 
 // Why a batch is refused; the check that failed, for the trace.
@@ -74,6 +76,8 @@ class ProducerStates {
   void apply(const formats::EntryHeader& batch, std::int32_t coordinator_epoch = -1);
   // Drops producers that wrote nothing for `expiration_ms`, unless a transaction is open.
   std::size_t expire(std::int64_t now_ms, std::int64_t expiration_ms);
+  // Drops and returns the producers that have written nothing from that offset on.
+  ProducerStates take_before(std::int64_t offset);
 
   // First offset of the oldest open transaction.
   std::optional<std::int64_t> first_unstable_offset() const;

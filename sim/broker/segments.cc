@@ -79,6 +79,11 @@ std::int64_t Segments::size_bytes() const {
   return sum_bytes;
 }
 
+std::optional<std::int64_t> Segments::closed_end(std::int64_t offset) const {
+  if (empty() || offset >= active_offset()) return std::nullopt;
+  return std::ranges::upper_bound(segments_, offset, {}, &Segment::end_offset)->end_offset;
+}
+
 void Segments::trim(std::int64_t offset) {
   const auto is_gone = [offset](const Segment& segment) { return segment.end_offset <= offset; };
   segments_.erase(segments_.begin(), std::find_if_not(segments_.begin(), segments_.end(), is_gone));

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <vector>
 
 #include "sim/config/resource.h"
@@ -88,6 +89,10 @@ class Segments {
   std::int64_t size_bytes() const;
   // Of the oldest segment; there must be one.
   std::int64_t first_offset() const noexcept { return segments_.front().base_offset; }
+  // The first offset of the segment that takes the next entry; there must be one.
+  std::int64_t active_offset() const noexcept { return segments_.back().base_offset; }
+  // Returns the end of the segment that has the offset, unless that is the active one.
+  std::optional<std::int64_t> closed_end(std::int64_t offset) const;
 
  private:
   struct Segment {

@@ -111,6 +111,10 @@ void TransactionIndex::end(const TransactionOwner& owner, std::int64_t marker_of
   aborted_.push_back({owner, first_offset, marker_offset, next});
 }
 
+void TransactionIndex::forget(const TransactionOwner& owner) {
+  if (const auto open = open_.extract(owner)) by_offset_.erase(open.mapped());
+}
+
 void TransactionIndex::show_below(std::int64_t high_watermark) {
   shown_below_ = high_watermark;
   auto shown = ended_.begin();

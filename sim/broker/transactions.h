@@ -57,6 +57,8 @@ class TransactionIndex {
   void add(const TransactionOwner& owner, std::int64_t offset);
   // Its marker is in the log. One without records leaves nothing behind.
   void end(const TransactionOwner& owner, std::int64_t marker_offset, bool committed);
+  // Its open transaction, if it has one, holds nobody back any more and will not be listed as aborted.
+  void forget(const TransactionOwner& owner);
   // Calls add() or end() for a Pulsar entry, if it belongs to a transaction.
   void apply_pulsar(const formats::Entry& entry);
   // What is below the offset can be read: transactions whose markers are there hold nobody back. Until it is

@@ -86,7 +86,7 @@ struct History {
     std::optional<std::pair<Place, std::int64_t>> input = std::nullopt;  // It was made from this record.
     // It identifies the record, and is its place in `writes` + 1. A history file has 0, and only the value.
     std::uint32_t send = 0;
-    bool may_be_copied = false;  // A setting kept its leader from recognising a retry.
+    bool may_be_copied = false;  // A setting or a restart kept its leader from recognising a retry.
     bool is_in_deleted_topic = false;
     bool is_opaque = false;  // It is a chunk, or a delayed or encrypted message.
   };

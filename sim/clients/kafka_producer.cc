@@ -195,7 +195,7 @@ Task<std::vector<Sent>> KafkaProducer::send(const std::vector<Outgoing>& batches
     again = co_await client_.back_off(deadline_ns);
   }
   Result& failure = sent[in_flight.begin()->first].result;
-  // A broker knows the last five batches, so a real client takes this for proof that it may send again.
+  // A real client takes this for proof that it may send again, which holds unless the broker has restarted.
   if (batches.size() > 1 && failure.error == ErrorCode::kOutOfOrderSequenceNumber) failure.unknown = false;
   lose_sequence(failure.error);
   co_return sent;

@@ -178,6 +178,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   options.kept_bytes = options_.kept_bytes;
   options.scans = {options_.checkpoint_entries, options_.scan_bytes};
   options.ursa = options_.ursa;
+  options.snapshots = slot.snapshots;
   options.access = access(options_.security);
   pulsar::apply_broker_settings(options_.static_configs, options);
   options.follower.cluster_id = options_.cluster_id;

@@ -228,6 +228,7 @@ class Cluster {
     bool listening = false;            // it has been ready
     bool paused = false;
     bool port_closed = false;
+    broker::ProducerSnapshots snapshots;  // See BrokerOptions.
   };
 
   void start_broker(BrokerSlot& slot);
@@ -239,7 +240,8 @@ class Cluster {
   // Returns a handler that passes requests under /kafka on to the registry, and all others to `admin`.
   HttpHandler& with_registry_routes(BrokerSlot& slot, Process& process, HttpHandler& admin);
   // `noticed`: the controller is told at once.
-  void end_broker(BrokerSlot& slot, bool noticed);
+  void end_broker(BrokerSlot& slot, broker::Shutdown shutdown, bool noticed);
+  broker::ProducerSnapshots snapshots_of(const BrokerSlot& slot, broker::Shutdown shutdown) const;
   // Of a process that was asked to stop: it may go, or it has not gone in time.
   static void left_event(void* cluster, std::uint64_t process);
   static void late_event(void* cluster, std::uint64_t process);

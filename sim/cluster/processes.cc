@@ -32,7 +32,31 @@ Cluster::BrokerSlot* Cluster::slot_of(ProcessId process) {
   return nullptr;
 }
 
-void Cluster::end_broker(BrokerSlot& slot, bool noticed) {
+// On Kafka, each replica would have what the leader has, or had when it ended.
+broker::ProducerSnapshots Cluster::snapshots_of(const BrokerSlot& slot, broker::Shutdown shutdown) const {
+  broker::ProducerSnapshots snapshots;
+  const controller::ImagePtr known = image();
+  for (const BrokerSlot& other : brokers_) {
+    const auto take = [&](const auto& key, const broker::ProducerSnapshot& snapshot) {
+      const controller::PartitionState* const state = known->partition(key.first, key.second);
+      if (state != nullptr && state->has_replica(slot.id) && snapshot.end >= snapshots[key].end)
+        snapshots[key] = snapshot;
+    };
+    for (const auto& [key, snapshot] : other.snapshots) take(key, snapshot);
+    if (!alive(other)) continue;
+    for (const auto& [key, partition] : other.broker->partitions()) {
+      if (partition->producers().size() > 0) take(key, partition->snapshot_after(shutdown));
+    }
+  }
+  return snapshots;
+}
+
+void Cluster::end_broker(BrokerSlot& slot, broker::Shutdown shutdown, bool noticed) {
+  if (replication_ == nullptr) {
+    slot.snapshots = snapshots_of(slot, shutdown);
+  } else if (shutdown == broker::Shutdown::clean) {
+    replication_->disk(slot.id).stop_cleanly();
+  }
   kernel_.kill(slot.process);
   slot.paused = false;
   storage_->broker_ended();
@@ -41,7 +65,8 @@ void Cluster::end_broker(BrokerSlot& slot, bool noticed) {
 
 void Cluster::crash(std::int32_t broker) {
   BrokerSlot* victim = slot(broker);
-  if (victim != nullptr && alive(*victim)) end_broker(*victim, !options_.crash_by_session);
+  if (victim != nullptr && alive(*victim))
+    end_broker(*victim, broker::Shutdown::crash, !options_.crash_by_session);
 }
 
 void Cluster::stop(std::int32_t broker) {
@@ -49,9 +74,10 @@ void Cluster::stop(std::int32_t broker) {
   if (leaving == nullptr || !alive(*leaving)) return;
   if (!config::Resolver(broker_file_).get(config::broker::kControlledShutdownEnable)) {
     // The broker closes its logs but hands over no partition, so the controller sees a crash.
-    if (replication_ != nullptr) replication_->disk(broker).stop_cleanly();
-    return crash(broker);
+    return end_broker(*leaving, broker::Shutdown::clean, !options_.crash_by_session);
   }
+  // A leader of the shared log drops its state when it hands a partition over.
+  if (replication_ == nullptr) leaving->snapshots = snapshots_of(*leaving, broker::Shutdown::clean);
   const ProcessId process = leaving->process;
   kernel_.schedule_at(0, saturating_add(kernel_.now(), kStopLimit_ns), TimerKind::protocol,
                       &Cluster::late_event, this, process);
@@ -61,9 +87,7 @@ void Cluster::stop(std::int32_t broker) {
 void Cluster::left_event(void* cluster, std::uint64_t process) {
   auto& self = *static_cast<Cluster*>(cluster);
   BrokerSlot* const leaving = self.slot_of(process);
-  if (leaving == nullptr) return;
-  if (self.replication_ != nullptr) self.replication_->disk(leaving->id).stop_cleanly();
-  self.end_broker(*leaving, true);
+  if (leaving != nullptr) self.end_broker(*leaving, broker::Shutdown::clean, true);
 }
 
 void Cluster::late_event(void* cluster, std::uint64_t process) {

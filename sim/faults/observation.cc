@@ -42,6 +42,13 @@ class Observation::Audience final : public Observer, public std::enable_shared_f
   void on_trim(const broker::Partition& leader) override {
     for (Observer* const one : all) one->on_trim(leader);
   }
+  void on_out_of_order(const broker::Partition& leader, const formats::Entry& batch,
+                       const broker::AdmissionOptions& sender) override {
+    for (Observer* const one : all) one->on_out_of_order(leader, batch, sender);
+  }
+  void on_restart(const broker::Partition& replica, const broker::ProducerStates& forgotten) override {
+    for (Observer* const one : all) one->on_restart(replica, forgotten);
+  }
   void on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
                         std::int64_t offset) override {
     for (Observer* const one : all) one->on_offset_expiry(group, topic, partition, offset);

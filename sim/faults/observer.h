@@ -14,6 +14,7 @@ struct FaultDecision;
 struct FaultSite;
 namespace broker {
 class Partition;
+class ProducerStates;
 struct AdmissionOptions;
 }  // namespace broker
 namespace controller {
@@ -113,6 +114,12 @@ class Observer {
                          std::size_t /*entries*/) {}
   // The start of a leader's log has moved, or a leader has opened a log that does not start at 0.
   virtual void on_trim(const broker::Partition& /*leader*/) {}
+  // A leader refuses a batch for its sequence number.
+  virtual void on_out_of_order(const broker::Partition& /*leader*/, const formats::Entry& /*batch*/,
+                               const broker::AdmissionOptions& /*sender*/) {}
+  // A restarted broker has loaded a replicated log, without what it knew of these producers' deleted records.
+  virtual void on_restart(const broker::Partition& /*replica*/, const broker::ProducerStates& /*forgotten*/) {
+  }
 
   // A coordinator is about to delete a committed offset, because its retention is over.
   virtual void on_offset_expiry(std::string_view /*group*/, std::string_view /*topic*/,

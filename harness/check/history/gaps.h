@@ -31,6 +31,7 @@ enum class Gap : std::uint8_t {
   static_leader,
   no_send,
   not_exactly_once,
+  forgotten_batch,
 };
 
 struct GapName {
@@ -39,7 +40,7 @@ struct GapName {
 };
 
 // They are in the order of the enumerators.
-inline constexpr std::array<GapName, 22> kGapNames = {{
+inline constexpr std::array<GapName, 23> kGapNames = {{
     {"lost_records", "a partition lost committed records, as Kafka permits"},
     {"undecided_transactions", "such a loss may have taken a transaction's marker or decision"},
     {"lost_group_state", "such a loss hit a group's coordinator"},
@@ -62,8 +63,9 @@ inline constexpr std::array<GapName, 22> kGapNames = {{
     {"static_leader", "a topic grew while the static leader of a group was replaced, as in Kafka"},
     {"no_send", "every send failed"},
     {"not_exactly_once", "expect_exactly_once() did not cover some records"},
+    {"forgotten_batch", "a restarted broker did not recognise a retry, as in Kafka"},
 }};
-static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::not_exactly_once) + 1);
+static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::forgotten_batch) + 1);
 
 inline const GapName& gap_name(Gap gap) {
   return kGapNames.at(static_cast<std::size_t>(gap));

@@ -260,6 +260,7 @@ class Judge {
                              check_share_offsets, check_schema_ids, check_schemas, check_fencing})
       model(history, audit, findings);
     witness_.check_removals(history, audit, findings);
+    witness_.restarts().report(findings);
     check_changes(history, audit, findings);
     witness_.appends().check_retries(audit, options_.wants_exactly_once, findings);
     for (const clients::History::Moment moment : clients::moments_before_losses(audit)) {

@@ -147,7 +147,8 @@ void AppendLog::link_sends(const Sender& sender, Append& append) {
   append.sends = static_cast<std::uint32_t>(append.header.record_count);
   for (std::uint32_t i = 0; i < append.sends; ++i) {
     History::Write& write = history_.writes.at(sender.send - 1 + i);
-    if (append.may_be_copied && is_from_pulsar(append.header)) write.may_be_copied = true;
+    if (sender.is_forgotten || (append.may_be_copied && is_from_pulsar(append.header)))
+      write.may_be_copied = true;
     if (write.contents && write.contents->timestamp_ms > 0)
       append.oldest_ms = std::min(append.oldest_ms, write.contents->timestamp_ms);
   }

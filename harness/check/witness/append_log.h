@@ -45,6 +45,7 @@ struct Sender {
   bool waits_for_replicas = true;
   // The leader recognises a retry of what was appended less than so long ago.
   std::int64_t remembered_ms = 0;
+  bool is_forgotten = false;  // It retries a batch that the leader has forgotten in a restart.
 };
 
 class AppendLog {

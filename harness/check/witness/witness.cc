@@ -66,6 +66,7 @@ void Witness::look() {
 clients::Audit Witness::audit() {
   see_losses();
   appends_.attribute(history_);
+  restarts_.doubt_refusals();
   clients::Audit audit = known_;
   audit.duration_ms = to_ms(cluster_.kernel().now() - cluster_.kernel().epoch());
   for (const auto& [topic, count] : open_compactions_) {
@@ -155,6 +156,7 @@ Sender Witness::sender_of(const broker::Partition& leader, const formats::Entry&
   } else if (!is_loaded) {
     const auto known = kafka_sends_.find({options.connection, options.correlation_id});
     sender.remembered_ms = leader.settings().producer_id_expiration_ms;
+    sender.is_forgotten = restarts_.see_append(leader, entry.header);
     sender.name = options.client_id;
     if (known != kafka_sends_.end()) {
       sender.send = known->second;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/check/witness/deposed_watch.h"
+#include "harness/check/witness/restart_watch.h"
 #include "harness/check/witness/settings_watch.h"
 #include "sim/faults/observation.h"
 
@@ -38,6 +39,7 @@ class Witness final : public Observer {
   std::vector<clients::Excuse> excuses() const { return excuses_.all(); }
   const AppendLog& appends() const noexcept { return appends_; }
   const SettingsWatch& settings() const noexcept { return settings_; }
+  const RestartWatch& restarts() const noexcept { return restarts_; }
   const DeposedWatch& deposed() const noexcept { return deposed_; }
   bool is_damaged(const std::string& topic) const { return damaged_.contains(topic); }
 
@@ -52,6 +54,13 @@ class Witness final : public Observer {
                  const broker::AdmissionOptions& sender) override;
   void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) override;
   void on_trim(const broker::Partition& leader) override;
+  void on_out_of_order(const broker::Partition& leader, const formats::Entry& batch,
+                       const broker::AdmissionOptions& /*sender*/) override {
+    restarts_.see_out_of_order(leader, batch.header);
+  }
+  void on_restart(const broker::Partition& replica, const broker::ProducerStates& forgotten) override {
+    restarts_.see_restart(replica, forgotten);
+  }
   void on_topic_deletion(const controller::DeleteTopics& request) override;
   void on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) override;
   void on_fault(const FaultSite& site, const FaultDecision& fault) override;
@@ -73,6 +82,7 @@ class Witness final : public Observer {
   clients::Audit known_;
   AppendLog appends_{history_};
   ExcuseWatch excuses_{history_};
+  RestartWatch restarts_{history_, appends_};
   RetentionWatch retention_;
   SettingsWatch settings_{cluster_, known_, retention_, excuses_};
   DeposedWatch deposed_{cluster_, history_};

@@ -3,6 +3,7 @@
 
 #include <deque>
 
+#include "harness/core/timeline/forgotten_batches.h"
 #include "harness/core/timeline/readers.h"
 #include "harness/core/timeline/refusals.h"
 #include "harness/core/timeline/resends.h"
@@ -21,6 +22,7 @@ struct ClientTroubles {
         retries(cluster, history, writes),
         resends(cluster, events, history, writes),
         restored_tails(cluster, writes),
+        forgotten_batches(writes),
         group_flows(cluster, events, history),
         subscription_flows(cluster, events, history),
         readers(cluster, history, group_flows, defects),
@@ -29,8 +31,9 @@ struct ClientTroubles {
 
   // The notes come first, because an append can void earlier notes before it causes new ones.
   void attach(std::deque<Observation>& observations) {
-    for (Observer* const part : std::initializer_list<Observer*>{&writes, &retries, &resends, &restored_tails,
-                                                                 &group_flows, &subscription_flows, &defects})
+    for (Observer* const part :
+         std::initializer_list<Observer*>{&writes, &retries, &resends, &restored_tails, &forgotten_batches,
+                                          &group_flows, &subscription_flows, &defects})
       observations.emplace_back(cluster_.kernel(), *part);
   }
   // Returns false if records with that label do not matter until the next refusal.
@@ -63,6 +66,7 @@ struct ClientTroubles {
     retries.forget();
     resends.forget();
     restored_tails.forget();
+    forgotten_batches.forget();
     group_flows.forget();
     subscription_flows.forget();
     readers.forget();
@@ -75,6 +79,7 @@ struct ClientTroubles {
   Retries retries;
   Resends resends;
   RestoredTails restored_tails;
+  ForgottenBatches forgotten_batches;
   GroupFlows group_flows;
   SubscriptionFlows subscription_flows;
   Readers readers;

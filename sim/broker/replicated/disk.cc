@@ -136,7 +136,6 @@ void StoredLog::extend_prefix(std::int64_t offset, const SegmentLimits& limits) 
 void StoredLog::trim_prefix() {
   const std::int64_t gone_end = std::min(start(), prefix_end());
   prefix_.state.trim(gone_end);
-  prefix_.state.trim_segments(gone_end);
   compacted_bytes_ = 0;
   if (prefix_.compacted != nullptr && prefix_.compacted->state.end <= gone_end) prefix_.compacted.reset();
   if (prefix_.compacted == nullptr) return;
@@ -187,7 +186,7 @@ bool Disk::has_room_for(std::int64_t size_bytes) const {
 }
 
 void Disk::stop_cleanly() {
-  for (const auto& [key, log] : logs) log->flush();
+  for (const auto& [key, log] : logs) log->close();
   stopped_cleanly = true;
 }
 

@@ -11,6 +11,7 @@
 #include "sim/broker/derived_state.h"
 #include "sim/broker/epoch_cache.h"
 #include "sim/broker/partition_log.h"
+#include "sim/broker/producer_snapshot.h"
 #include "sim/broker/replicated/shared_entry.h"
 #include "sim/controller/records.h"
 #include "sim/formats/uuid.h"
@@ -70,8 +71,19 @@ class StoredLog {
   // Removes the entries that end after `offset`, which must not lie inside the prefix.
   void truncate(std::int64_t offset);
   void trim(std::int64_t start_offset, const SegmentLimits& limits);
+  void trim_segments(std::int64_t offset) { prefix_.state.trim_segments(offset); }
   void compact(std::shared_ptr<const CompactedCopy> copy, const SegmentLimits& limits);
   void expire_producers(std::int64_t now_ms, std::int64_t expiration_ms);
+  // See DerivedState::take_producers_before. The offset must not lie after the log start.
+  ProducerStates take_producers_before(std::int64_t offset) {
+    return prefix_.state.take_producers_before(offset);
+  }
+  void close() noexcept {
+    flush();
+    shutdown_ = Shutdown::clean;
+  }
+  // Returns how the log's previous process has ended.
+  Shutdown reopen() noexcept { return std::exchange(shutdown_, Shutdown::crash); }
   // Replaces the whole log.
   void reset(const LogPrefix& prefix);
 
@@ -89,6 +101,7 @@ class StoredLog {
   // Flushing needs no timer, so it goes on after a crash, as an operating system's does.
   TimeNs flush_due_ns_ = kNever_ns;
   controller::MetadataOffset created_at_;
+  Shutdown shutdown_ = Shutdown::crash;
 };
 
 inline constexpr std::int64_t kDefaultDisk_bytes = std::int64_t{1} << 40;

@@ -8,6 +8,7 @@
 #include "sim/broker/replicated/manager.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
+#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
 
 namespace wt::broker::replicated {
@@ -78,6 +79,7 @@ class Replica::Log final : public PartitionLog {
     stored().expire_producers(to_ms(replica_->process().now()), settings.producer_id_expiration_ms);
     co_return ok_status();
   }
+  void trim_segments(std::int64_t offset) override { stored().trim_segments(offset); }
   Task<Status> begin_copy() override {
     copied_.clear();
     co_return ok_status();
@@ -121,7 +123,7 @@ std::shared_ptr<Partition> Replica::make_partition(ReplicaManager& manager, cons
   log.attach(replica);
   partition->set_replicas(std::move(owned_replica));
   partition->set_settings(settings);
-  replica.reload();
+  replica.recover();
   partition->listen(replica);
   return partition;
 }
@@ -194,6 +196,16 @@ void Replica::reload() {
   log_->replay(state);
   state.trim(log_->start());
   publish(log_->high_watermark());
+}
+
+void Replica::recover() {
+  reload();
+  const ProducerSnapshot snapshot = partition_.snapshot_after(log_->reopen());
+  if (snapshot.end == 0) return;
+  const ProducerStates forgotten = log_->take_producers_before(snapshot.begin);
+  if (forgotten.size() > 0) reload();
+  partition_.set_snapshot(snapshot);
+  if (Observer* const observer = process().kernel().observer()) observer->on_restart(partition_, forgotten);
 }
 
 void Replica::publish(std::int64_t high_watermark) {

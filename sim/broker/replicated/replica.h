@@ -82,6 +82,8 @@ class Replica final : public Replicas, public PartitionListener {
   Task<bool> flush();
   // Rebuilds the derived state from the stored log.
   void reload();
+  // Does so in a new process, which forgets what Kafka's producer snapshots lack.
+  void recover();
   void publish(std::int64_t high_watermark);
 
   // As in Kafka, no throttle slows a member of the ISR.

@@ -78,6 +78,8 @@ Task<void> Replica::truncate(const FetchedPartition& fetched) {
       log_->truncate(end);
     }
   }
+  // Kafka deletes a snapshot beyond the new end, and reads the producers from the log again.
+  if (fetched.prefix != nullptr || log_->end() < partition_.snapshot_.end) partition_.set_snapshot({});
   reload();
   WT_PROBE(fetched.prefix != nullptr, "replica.restarts_from_prefix");
   WT_PROBE(log_->end() < fetched.position.end, "replica.truncates");
@@ -116,6 +118,7 @@ void Replica::take_offsets(const FetchedPartition& fetched) {
     log_->trim(start, settings.segments);
     partition_.state_.trim(start);
     partition_.state_.trim_segments(start);
+    log_->trim_segments(partition_.segments().empty() ? start : partition_.segments().first_offset());
   }
   const bool compacts = fetched.compacted != nullptr && fetched.compacted->state.end <= high_watermark &&
                         fetched.compacted->state.end > log_->prefix_end();

@@ -5,6 +5,7 @@
 
 #include "sim/broker/broker.h"
 #include "sim/broker/replicas.h"
+#include "sim/kafka/handlers/fetch_segment.h"
 #include "sim/kafka/handlers/fetch_session.h"
 #include "sim/kafka/handlers/fetch_wait.h"
 #include "sim/kafka/handlers/handlers.h"
@@ -38,7 +39,8 @@ struct Wanted {
   std::int64_t messages = 0;
   std::int64_t covered = 0;  // the offsets from the one asked for to the end of the last batch
   bool is_error = false;
-  bool is_final = false;  // an error of the log or a divergence: answered at once, whatever the wait
+  // An error of the log, a divergence or a closed segment: answered at once, whatever the wait.
+  bool is_final = false;
 };
 
 FetchPartitionData empty_answer(std::int32_t partition) {
@@ -267,6 +269,10 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
   limits.max_bytes = std::min(budget_bytes, static_cast<std::size_t>(std::max(0, item.max_bytes)));
   limits.first_may_overflow = first_may_overflow;
   if (item.fetch_offset >= limits.upper_offset) co_return;
+  if (const auto end = segment_limit(partition, item.fetch_offset, limits.upper_offset)) {
+    limits.upper_offset = *end;
+    wanted.is_final = true;
+  }
   broker::LogRead read;
   if (!partition.read_cached(item.fetch_offset, limits, read)) {
     const std::int32_t epoch = partition.leader_epoch();
@@ -284,6 +290,7 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
     }
     read = std::move(*slow);
   }
+  warn_of_crossed_segment(context_.process.kernel(), partition, read.entries, committed_only);
   if (committed_only && !read.entries.empty()) {
     const std::int64_t end = read.entries.back().header.next_offset();
     for (const broker::AbortedTransaction& aborted :

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kafka/handlers/fetch_segment.h"
+
 namespace wt::kafka {
 
 FetchWait::FetchWait(const RequestContext& context, std::size_t partitions, const FetchRequest& request)
@@ -46,8 +48,9 @@ void FetchWait::Watched::look(const broker::PartitionStatus& now) {
   // A follower of a replicated log serves the fetch until the leader changes or its own log is truncated.
   const bool follows = partition_->replicas() != nullptr && now.role == broker::Role::follower &&
                        now.leader_epoch == first_.leader_epoch && now.log_end >= first_.log_end;
-  if ((now.role != broker::Role::leader && !follows) || now.log_start > offset_) {
-    wait_.lost_ = true;
+  if ((now.role != broker::Role::leader && !follows) || now.log_start > offset_ ||
+      segment_limit(*partition_, offset_, upper_offset)) {
+    wait_.must_respond_ = true;
   } else if (offset_ < upper_offset) {
     const std::int64_t before_bytes = readable_bytes_;
     readable_bytes_ = std::min(partition_->readable_bytes(offset_, upper_offset), max_bytes_);

@@ -46,13 +46,15 @@ class FetchWait {
     std::int64_t readable_bytes_ = 0;
   };
 
-  bool is_over() const noexcept { return lost_ || readable_bytes_ >= min_bytes_ || connection_.client_left; }
+  bool is_over() const noexcept {
+    return must_respond_ || readable_bytes_ >= min_bytes_ || connection_.client_left;
+  }
 
   ConnectionState& connection_;
   const std::int64_t min_bytes_;
   const bool committed_only_;
   std::int64_t readable_bytes_ = 0;
-  bool lost_ = false;
+  bool must_respond_ = false;
   WaitQueue changed_;
   std::vector<std::unique_ptr<Watched>> watched_;
 };

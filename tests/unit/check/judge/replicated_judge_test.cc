@@ -96,5 +96,39 @@ TEST_CASE("the judge says which checks a loss of committed records has prevented
   CHECK(lines_with(played, "are not judged").size() == 2);
 }
 
+// The only replica stores three batches, and restarts before their producer has a response.
+Played play_unanswered_batches(const std::string& before_restart, const std::string& outcome, int log_end) {
+  return play_replicated(R"(
+    step { create_topic { name: "bills" partitions: 1 replicas: [1] } }
+    step { add_client { name: "shop" kafka_producer {} } }
+    step { add_client { name: "audit" kafka_consumer {} } }
+    step { add_rule { point: "kafka.request.received" api: "Produce" action: "drop_answer" times: 3 } }
+    step { name: "send" background: true send { client: "shop" topic: "bills" value: ["a", "b", "c"] batches: 3 } }
+    step { poll { client: "audit" topic: "bills" count: 3 } })" +
+                         before_restart + R"(
+    step { crash_broker { broker: 1 } }
+    step { restart_broker { broker: 1 } }
+    step { operation { id: "send" } )" +
+                         outcome + R"( }
+    step { partition { topic: "bills" } expect { leo: )" +
+                         std::to_string(log_end) + R"( } }
+    step { judge {} })");
+}
+
+TEST_CASE("the judge excuses a stored batch whose retry a restarted broker has refused") {
+  const Played played = play_unanswered_batches("", R"(expect { error: "OUT_OF_ORDER_SEQUENCE_NUMBER" })", 3);
+  CHECK(played.gaps == std::set{Gap::forgotten_batch});
+  REQUIRE(played.not_judged.size() == 1);
+  CHECK_THAT(played.not_judged[0], Catch::Contains("history.refused-read"));
+}
+
+TEST_CASE("the judge excuses the copy of a deleted batch whose producer a restarted broker has forgotten") {
+  const Played played =
+      play_unanswered_batches(R"( step { delete_records { topic: "bills" offset: 3 } })", "", 6);
+  CHECK(played.gaps == std::set{Gap::forgotten_batch});
+  REQUIRE(played.not_judged.size() == 1);
+  CHECK_THAT(played.not_judged[0], Catch::Contains("history.duplicate"));
+}
+
 }  // namespace
 }  // namespace wt::harness::scenario

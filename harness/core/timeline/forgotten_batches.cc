@@ -1,0 +1,83 @@
+#include "harness/core/timeline/forgotten_batches.h"
+
+#include "absl/strings/str_cat.h"
+#include "harness/core/timeline/trouble_history.h"
+#include "sim/formats/records/retry_key.h"
+
+namespace wt::harness {
+
+void ForgottenBatches::on_restart(const broker::Partition& replica, const broker::ProducerStates& forgotten) {
+  forgotten.for_each([&](std::int64_t id, const broker::ProducerEntry&) {
+    broker::ProducerStates& kept =
+        remembered(deleted_, {replica.identity().topic_id, replica.identity().index, id});
+    kept = {};
+    kept.borrow(forgotten, id);
+  });
+}
+
+// A leader that refuses one of the last five batches in its own log has restarted.
+void ForgottenBatches::on_out_of_order(const broker::Partition& leader, const formats::Entry& batch,
+                                       const broker::AdmissionOptions& sender) {
+  const std::optional<broker::ProducerBatch> original = leader.producers().check(batch.header).duplicate;
+  if (!original) return;
+  const broker::PartitionIdentity& place = leader.identity();
+  Refused& first = remembered(refused_, {place.topic_id, place.index, std::string(sender.client_id)});
+  if (first.producer_id == batch.header.producer_id && first.producer_epoch == batch.header.producer_epoch)
+    return;
+  first = {formats::retry_key(batch), original->base_offset, place.broker, batch.header.producer_id,
+           batch.header.producer_epoch};
+  notes_.add_certain(
+      place.name(),
+      {.kind = Trouble::Kind::refused,
+       .writer = std::string(sender.client_id),
+       .text = absl::StrCat(
+           client_text(sender.client_id),
+           " got OUT_OF_ORDER_SEQUENCE_NUMBER for its retry of a batch that is stored at offset ",
+           original->base_offset, " of ", place.name(), ": broker ", place.broker,
+           " has restarted and, like Kafka, knows only a producer's last batch. That cannot "
+           "happen with max.in.flight.requests.per.connection=1."),
+       .error = "OUT_OF_ORDER_SEQUENCE_NUMBER",
+       .time_ns = leader.kernel().now()});
+}
+
+void ForgottenBatches::on_append(const broker::Partition& leader, const formats::Entry& entry,
+                                 const broker::AdmissionOptions& sender) {
+  if ((refused_.empty() && deleted_.empty()) || entry.header.producer_id < 0 || entry.header.control) return;
+  const broker::PartitionIdentity& place = leader.identity();
+  if (const auto known = deleted_.find({place.topic_id, place.index, entry.header.producer_id});
+      known != deleted_.end()) {
+    if (const auto original = known->second.check(entry.header).duplicate)
+      note_duplicate(leader, entry.header, sender.client_id, original->base_offset,
+                     absl::StrCat("it retried a batch that was deleted meanwhile, and broker ", place.broker,
+                                  " had forgotten the producer in its restart, as Kafka does"));
+  }
+  // A transactional producer aborts the first copy.
+  if (entry.header.transactional) return;
+  const auto first = refused_.find({place.topic_id, place.index, std::string(sender.client_id)});
+  if (first == refused_.end() || first->second.retry_key != formats::retry_key(entry) ||
+      first->second.offset >= entry.header.base_offset)
+    return;
+  note_duplicate(leader, entry.header, sender.client_id, first->second.offset,
+                 absl::StrCat("the restarted broker ", first->second.broker,
+                              " refused its retry, so it sent the records again as a new batch, which "
+                              "enable.idempotence does not prevent"));
+}
+
+void ForgottenBatches::note_duplicate(const broker::Partition& leader, const formats::EntryHeader& entry,
+                                      std::string_view client, std::int64_t original,
+                                      const std::string& cause) {
+  notes_.add(
+      leader, entry,
+      {.writer = std::string(client),
+       .text = absl::StrCat(client_text(client), " has stored a duplicate in ", leader.identity().name(),
+                            ", at the offsets ", original, " and ", entry.base_offset, ": ", cause, "."),
+       .error = kDuplicateWord,
+       .time_ns = leader.kernel().now()});
+}
+
+void ForgottenBatches::forget() {
+  refused_.clear();
+  deleted_.clear();
+}
+
+}  // namespace wt::harness
