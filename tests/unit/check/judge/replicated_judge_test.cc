@@ -97,7 +97,8 @@ TEST_CASE("the judge says which checks a loss of committed records has prevented
 }
 
 // The only replica stores three batches, and restarts before their producer has a response.
-Played play_unanswered_batches(const std::string& before_restart, const std::string& outcome, int log_end) {
+Played play_unanswered_batches(const std::string& before_restart, const std::string& outcome, int log_end,
+                               const std::string& ending = "step { judge {} }") {
   return play_replicated(R"(
     step { create_topic { name: "bills" partitions: 1 replicas: [1] } }
     step { add_client { name: "shop" kafka_producer {} } }
@@ -111,8 +112,7 @@ Played play_unanswered_batches(const std::string& before_restart, const std::str
     step { operation { id: "send" } )" +
                          outcome + R"( }
     step { partition { topic: "bills" } expect { leo: )" +
-                         std::to_string(log_end) + R"( } }
-    step { judge {} })");
+                         std::to_string(log_end) + " } } " + ending);
 }
 
 TEST_CASE("the judge excuses a stored batch whose retry a restarted broker has refused") {
@@ -122,9 +122,19 @@ TEST_CASE("the judge excuses a stored batch whose retry a restarted broker has r
   CHECK_THAT(played.not_judged[0], Catch::Contains("history.refused-read"));
 }
 
+TEST_CASE("a restart excuses no other refusal of the same producer") {
+  play_unanswered_batches("", "may_fail: true", 3, R"(
+    step { add_rule { point: "kafka.request.received" api: "Produce" once: true action: "answer_after"
+                      error: "OUT_OF_ORDER_SEQUENCE_NUMBER" } }
+    step { send { client: "shop" topic: "bills" value: "d" } expect { error: "OUT_OF_ORDER_SEQUENCE_NUMBER" } }
+    step { judge {} expect { error: "history.refused-read" } })");
+}
+
 TEST_CASE("the judge excuses the copy of a deleted batch whose producer a restarted broker has forgotten") {
-  const Played played =
-      play_unanswered_batches(R"( step { delete_records { topic: "bills" offset: 3 } })", "", 6);
+  const Played played = play_unanswered_batches(R"(
+    step { add_client { name: "ops" kafka_admin {} } }
+    step { delete_records { client: "ops" topic: "bills" offset: 3 } })",
+                                                "", 6);
   CHECK(played.gaps == std::set{Gap::forgotten_batch});
   REQUIRE(played.not_judged.size() == 1);
   CHECK_THAT(played.not_judged[0], Catch::Contains("history.duplicate"));

@@ -17,7 +17,8 @@ struct RetryingWriter : Rig {
     attempt(
         "request",
         absl::StrCat(R"("client":"shop","api":"Produce","version":9,"topic":"bills","body":{"acks":-1,
-        "timeoutMs":500,"topicData":[{"name":"bills","partitionData":[{"records":{"producerId":7000,"timestamp":1,
+        "timeoutMs":500,"topicData":[{"name":"bills","partitionData":[{"records":{"producerId":7000,"timestamp":)",
+                     to_ms(simulated.kernel().epoch()), R"(,
         "producerEpoch":)",
                      epoch, R"(,"baseSequence":)", sequence, R"(,"values":["v)", sequence, R"("]}}]}]})"));
   }
@@ -60,7 +61,7 @@ TEST_CASE("a gap in the sequence is not blamed on a restart") {
 TEST_CASE("the retry of a deleted batch after a restart is a duplicate, or the shared log warns") {
   const bool replicated = GENERATE(false, true);
   RetryingWriter rig(replicated, "[1]");
-  rig.run("delete_records", R"("topic":"bills","offset":2)");
+  rig.run("delete_records", R"("client":"shop","topic":"bills","offset":2)");
   rig.restart();
   rig.produce(1);
   CHECK(rig.log_end() == (replicated ? 3 : 2));
