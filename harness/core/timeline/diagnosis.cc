@@ -165,7 +165,7 @@ class Examination {
     if (runs && leader_log(cluster_, topic, number) != nullptr) return;
     const std::string name = absl::StrCat(topic.name, "-", number);
     if (state.leader < 0) {
-      return found_.affect(Trouble::Kind::leader, "", name, [&] {
+      found_.affect(Trouble::Kind::leader, "", name, [&] {
         const auto since = history_.leaderless_since_ns.find(name);
         const std::string duration =
             since == history_.leaderless_since_ns.end() ? "" : lasting(since->second);
@@ -175,6 +175,7 @@ class Examination {
           absl::StrAppend(&text, std::exchange(separator, ", "), condition_of(id));
         return text + "." + lone_replica_text(state);
       });
+      return;
     }
     // Even below a failure, the moment that every new leader needs explains nothing.
     const DurationNs opening_ns = std::max(patience_.held_ns, kSecond_ns);
@@ -380,11 +381,12 @@ class Examination {
     std::int64_t from = std::max(position.offset, log.log_start_offset());
     const bool is_awaited = history_.awaited_groups.contains(group.group);
     if (const std::string_view left = is_awaited ? harmless_lag(log, position.offset) : ""; !left.empty()) {
-      return found_.affect(Trouble::Kind::group, "marker " + group.group, log.identity().name(), [&] {
+      found_.affect(Trouble::Kind::group, "marker " + group.group, log.identity().name(), [&] {
         return absl::StrCat("The group ", group.group, " has a lag of ",
                             log.high_watermark() - position.offset, " in ", log.identity().name(), ", but ",
                             std::string(left), ", which a consumer need not commit.");
       });
+      return;
     }
     if (from >= log.last_stable_offset()) return;
     // A consumer need not commit at all.
@@ -453,6 +455,18 @@ class Examination {
 
   // --- subscriptions ---
 
+  std::string cause_of_backlog(const broker::Partition& log, const pulsar::Subscription& subscription) const {
+    std::string dropped = clients_.subscription_flows.dropped_command_text(
+        log, subscription.name(), subscription.shared_cursor()->acks().mark());
+    if (!dropped.empty()) return dropped;
+    const auto& consumers = subscription.consumers();
+    if (consumers.empty())
+      return "it has no consumer" + clients_.subscribers.last_consumer_text(log, subscription);
+    return std::ranges::all_of(consumers, [](const auto& one) { return one->permits <= 0; })
+               ? "its consumers ask for no more messages"
+               : "its consumers acknowledge nothing";
+  }
+
   void examine_subscription(const broker::Partition& log, pulsar::Subscription& subscription) {
     const std::int64_t backlog = subscription.backlog() - static_cast<std::int64_t>(subscription.delayed());
     // A reader need not acknowledge anything.
@@ -479,13 +493,8 @@ class Examination {
           if (is_blocked)
             return absl::StrCat(subject, " is blocked: its consumers have reached their limit with ",
                                 counted(subscription.held_messages(), "unacknowledged message"), ".");
-          const char* why = "its consumers acknowledge nothing";
-          if (std::ranges::all_of(consumers, [](const auto& one) { return one->permits <= 0; }))
-            why = consumers.empty() ? "it has no consumer" : "its consumers ask for no more messages";
-          if (consumers.empty() && clients_.subscribers.was_out_of_permits(log, subscription))
-            why = "it has no consumer, and the last one had asked for no more messages";
           return absl::StrCat(subject, " has made no progress", lasting(since_ns), " with a backlog of ",
-                              backlog, ": ", why, ".");
+                              backlog, ": ", cause_of_backlog(log, subscription), ".");
         });
   }
 

@@ -52,9 +52,10 @@ void FlowNotes::examine(Findings& found) const {
     const Trouble& trouble = note.trouble;
     const std::string others =
         note.events == 1 ? "" : absl::StrCat(" That is the latest of ", note.events, " such events.");
-    found.affect(
+    Trouble& named = found.affect(
         trouble.kind, std::get<0>(key) + "\n" + trouble.error, trouble.partitions.front(),
         [&] { return trouble.text + others; }, trouble.time_ns, trouble.error);
+    named.is_flow = true;
   }
 }
 

@@ -11,6 +11,8 @@
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/server/context.h"
+#include "sim/kafka/wire/messages/classic_groups.h"
+#include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
@@ -146,6 +148,10 @@ void GroupFlows::add_commits(const kafka::RequestContext& request, const auto& c
   }
 }
 
+void GroupFlows::add_assignment(const std::string& group, std::string_view client) {
+  remembered(assigned_ns_, {hash_text(group), hash_text(client)}) = cluster_.kernel().now();
+}
+
 void GroupFlows::on_kafka_request(const kafka::RequestContext& request) {
   constexpr std::int64_t kLatestTimestamp = -1;
   if (flows_.empty()) return;
@@ -154,6 +160,11 @@ void GroupFlows::on_kafka_request(const kafka::RequestContext& request) {
     return add_commits(request, *commit, false);
   if (const auto* const commit = body.get<kafka::TxnOffsetCommitRequest>())
     return add_commits(request, *commit, true);
+  if (const auto* const sync = body.get<kafka::SyncGroupRequest>())
+    return add_assignment(sync->group_id, request.client_id);
+  if (const auto* const beat = body.get<kafka::ConsumerGroupHeartbeatRequest>();
+      beat != nullptr && beat->topic_partitions)
+    return add_assignment(beat->group_id, request.client_id);
   // Whoever deletes a group or its offsets wants it to begin anew.
   if (const auto* const deletion = body.get<kafka::DeleteGroupsRequest>()) {
     for (const std::string& group : deletion->groups_names)
@@ -258,6 +269,24 @@ std::optional<Lapse> GroupFlows::resume_at_commit(Flow& flow, const FetchedPart&
   return std::nullopt;
 }
 
+// Without a new assignment, the Fetch may be that of a member which has yet to learn that it was replaced.
+void GroupFlows::resume_at_own_position(Flow& flow, const FetchedPart& read) const {
+  const Event& own = *flow.handover;
+  if (own.client != read.client || own.offset != read.offset || own.offset <= flow.first) return;
+  const auto assigned = assigned_ns_.find({hash_text(read.group), hash_text(read.client)});
+  if (assigned == assigned_ns_.end() || assigned->second <= own.time_ns) return;
+  const auto shard = cluster::shard_with_group(cluster_, read.group);
+  const kafka::CommittedOffset* const stored =
+      shard == nullptr ? nullptr : shard->offsets().find(read.group, read.topic, read.partition);
+  if (stored == nullptr || std::min(stored->offset, flow.end) <= read.offset) return;
+  flow.repeat =
+      Lapse{read.offset, std::min(stored->offset, flow.end), "position",
+            absl::StrCat("the client ", read.client, " got the partition back", at(assigned->second),
+                         " and went on at its own former position, although the group had committed offset ",
+                         stored->offset, " meanwhile"),
+            assigned->second};
+}
+
 // Uses up the events that have waited for this Fetch. It returns what that skips, and keeps in the flow what
 // it will repeat.
 std::optional<Lapse> GroupFlows::judge_position(Flow& flow, const FetchedPart& read,
@@ -278,6 +307,8 @@ std::optional<Lapse> GroupFlows::judge_position(Flow& flow, const FetchedPart& r
     skip = start_without_commit(flow, read, lookup->time_ns);
   } else if (lookup && flow.end >= 0) {
     skip = resume_at_commit(flow, read, log, unnamed_end);
+  } else if (flow.handover) {
+    resume_at_own_position(flow, read);
   }
   if (lookup || flow.outside || flow.end < 0) {
     flow.commits.note_start(read.offset);
@@ -314,9 +345,31 @@ void GroupFlows::add_read(const FetchedPart& read, UnnamedEnd unnamed_end) {
     aborted_.add_read(read.group, read.client, *log, read.offset, read.end);
   flow.first = flow.first < 0 ? read.offset : std::min(flow.first, read.offset);
   flow.end = std::max(flow.end, read.end);
+  if (flow.position >= 0 && flow.client != read.client)
+    flow.handover = {flow.position, cluster_.kernel().now(), flow.client};
   flow.position = read.end;
   flow.client = read.client;
   flow.connection = read.connection;
+}
+
+void GroupFlows::on_append(const broker::Partition& leader, const formats::Entry& entry,
+                           const broker::AdmissionOptions&) {
+  const formats::EntryHeader& header = entry.header;
+  const std::int64_t retention_ms = leader.settings().segments.retention_ms;
+  if (header.log_append_time || header.max_timestamp < 0 || retention_ms < 0 ||
+      to_ms(leader.kernel().now()) - header.max_timestamp <= retention_ms)
+    return;
+  remembered(old_batches_, {leader.identity().topic_id, leader.identity().index}) = {header.last_offset(),
+                                                                                     header.max_timestamp};
+}
+
+std::string GroupFlows::old_timestamp_text(const broker::Partition& log, std::int64_t from,
+                                           std::int64_t end) const {
+  const auto old = old_batches_.find({log.identity().topic_id, log.identity().index});
+  if (old == old_batches_.end() || old->second.offset < from || old->second.offset >= end) return "";
+  return absl::StrCat(". The batch with offset ", old->second.offset,
+                      " was older than retention.ms when it was written: its timestamp is ",
+                      old->second.timestamp_ms, ", in milliseconds since 1970");
 }
 
 void GroupFlows::on_stored(const broker::Partition& leader, std::int64_t, std::size_t) {
@@ -338,6 +391,8 @@ void GroupFlows::forget() {
   aborted_.forget();
   flows_.clear();
   asked_for_end_ns_.clear();
+  assigned_ns_.clear();
+  old_batches_.clear();
 }
 
 }  // namespace wt::harness

@@ -48,12 +48,16 @@ class GroupFlows final : public Observer {
   void add_lookup(const std::string& group, const std::string& client, std::uint64_t partition,
                   std::int64_t commit);
   void add_loss(const broker::replicated::Loss& loss);
+  // Returns a clause if a batch in [from, end) was older than the retention when it was written, or nothing.
+  std::string old_timestamp_text(const broker::Partition& log, std::int64_t from, std::int64_t end) const;
   void examine(Findings& found);
   void forget();
 
   void on_kafka_request(const kafka::RequestContext& request) override;
   void on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
                         std::int64_t offset) override;
+  void on_append(const broker::Partition& leader, const formats::Entry& entry,
+                 const broker::AdmissionOptions& sender) override;
   void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) override;
   void on_intervention(const Intervention& intervention) override;
 
@@ -63,6 +67,10 @@ class GroupFlows final : public Observer {
     TimeNs time_ns = 0;
     std::string client{};
   };
+  struct OldBatch {
+    std::int64_t offset = 0;
+    std::int64_t timestamp_ms = 0;
+  };
   struct Flow {
     Uuid topic_id;
     TimeNs compared_ns = 0;  // when `topic_id` was last compared with the log's
@@ -71,6 +79,7 @@ class GroupFlows final : public Observer {
     std::int64_t position = -1;  // where its latest Fetch has ended
     std::string client;
     std::uint64_t connection = 0;
+    std::optional<Event> handover;  // where the client before this one had stopped
     CommitHistory commits;
     std::optional<Lapse> repeat;
     // These wait for the Fetch that shows their effect.
@@ -91,6 +100,8 @@ class GroupFlows final : public Observer {
   std::optional<Lapse> start_without_commit(Flow& flow, const FetchedPart& read, TimeNs lookup_ns) const;
   std::optional<Lapse> resume_at_commit(Flow& flow, const FetchedPart& read, const broker::Partition& log,
                                         UnnamedEnd unnamed_end) const;
+  void resume_at_own_position(Flow& flow, const FetchedPart& read) const;
+  void add_assignment(const std::string& group, std::string_view client);
   std::optional<Lapse> judge_position(Flow& flow, const FetchedPart& read, const broker::Partition& log,
                                       UnnamedEnd unnamed_end) const;
   void add_commits(const kafka::RequestContext& request, const auto& commit, bool is_transactional);
@@ -104,6 +115,9 @@ class GroupFlows final : public Observer {
   std::map<Key, Flow> flows_;
   // When a client last asked for the end of a log, by subject_key() and the hash of its id.
   std::map<Key, TimeNs> asked_for_end_ns_;
+  // When a member last took an assignment, by the hashes of its group and its client id.
+  std::map<Key, TimeNs> assigned_ns_;
+  std::map<std::pair<Uuid, std::int32_t>, OldBatch> old_batches_;  // the latest of each partition
   // The expiries of one group in one instant share an event.
   std::uint64_t expiry_event_ = 0;
   std::int64_t expired_offsets_ = 0;

@@ -231,12 +231,14 @@ void Readers::add_outside(const TraceRecord& record, const std::string& topic) {
     text = absl::StrCat(who, " asked for offset ", offset, " of ", name,
                         " and got OFFSET_OUT_OF_RANGE: the log ended at ", log->log_end_offset(), ".");
   } else if (from < log->log_start_offset() && (reader->next >= 0 || !reader->name.group.empty())) {
-    text = absl::StrCat(who, " has missed ", offsets_text(from, log->log_start_offset() - from), " of ", name,
-                        " and got OFFSET_OUT_OF_RANGE: the records ",
-                        expired != history_.expired_before.end() && expired->second > from
-                            ? "expired by retention"
-                            : "were deleted",
-                        " before it read them.");
+    text = absl::StrCat(
+        who, " has missed ", offsets_text(from, log->log_start_offset() - from), " of ", name,
+        " and got OFFSET_OUT_OF_RANGE: the records ",
+        expired != history_.expired_before.end() && expired->second > from ? "expired by retention"
+                                                                           : "were deleted",
+        " before it read them",
+        flows_.old_timestamp_text(*log, from, expired == history_.expired_before.end() ? 0 : expired->second),
+        ".");
   } else {
     return;
   }
@@ -272,7 +274,7 @@ bool Readers::has_fetched_all(const std::string& group, const broker::Partition&
 }
 
 std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Partition& log,
-                                      const Start& start) {
+                                      const Start& start) const {
   // A service that restarts without new input is healthy, so only one that keeps waiting is named.
   constexpr DurationNs kLongWait_ns = 4 * kSecond_ns;
   const std::string name = log.identity().name();
@@ -284,7 +286,8 @@ std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Pa
                         start.offset, " on were aborted");
   if (start.follows_expiry)
     return absl::StrCat("the records of ", name, " before offset ", start.offset,
-                        " had expired by retention when it began");
+                        " had expired by retention when it began",
+                        flows_.old_timestamp_text(log, 0, start.offset));
   if (start.follows_deletion)
     return absl::StrCat("the records of ", name, " before offset ", start.offset,
                         " had been deleted when it began");

@@ -102,8 +102,8 @@ class Readers {
   FetchedPart part_of(const Reader& reader, const std::string& topic, const TraceRecord& record) const;
   void add_read(const TraceRecord& record, const std::string& topic);
   void add_outside(const TraceRecord& record, const std::string& topic);
-  static std::string cause_of_silence(const Consumer& consumer, const broker::Partition& log,
-                                      const Start& start);
+  std::string cause_of_silence(const Consumer& consumer, const broker::Partition& log,
+                               const Start& start) const;
   bool is_connected(const Consumer& consumer) const;
 
   cluster::Cluster& cluster_;

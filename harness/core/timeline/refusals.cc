@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/timeline/cluster_events.h"
+#include "harness/core/timeline/log_facts.h"
 
 namespace wt::harness {
 namespace {
@@ -103,6 +104,11 @@ void Refusals::add(ProcessId server) {
   if (next_.reason.empty() && next_.error == "NOT_COORDINATOR")
     next_.reason =
         absl::StrCat("it asked ", server_name(cluster_.kernel(), server), ", which is not the coordinator");
+  if (next_.reason.empty() && next_.operation == "DeleteRecords" && next_.error == "POLICY_VIOLATION") {
+    const broker::Partition* const log = leader_log(cluster_, next_.subject, next_.partition);
+    if (log != nullptr && !log->settings().segments.deletable)
+      next_.reason = "the topic's cleanup.policy does not include delete";
+  }
   name_deletion();
   const auto absence = next_.about.empty() ? absences_.end() : absences_.find(hash_text(next_.about));
   if (absence != absences_.end())

@@ -125,7 +125,7 @@ void Resends::on_stored(const broker::Partition& leader, std::int64_t offset, st
   });
 }
 
-void Resends::note_duplicate(const Attempt& first, const char* error, const broker::Partition& leader,
+void Resends::note_duplicate(const Attempt& first, ErrorWord error, const broker::Partition& leader,
                              const formats::Entry& entry) {
   const auto message = formats::read_pulsar_payload(entry.payload);
   if (!message.ok()) return;

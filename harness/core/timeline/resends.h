@@ -59,7 +59,7 @@ class Resends final : public Observer {
 
   void add_write(const TraceRecord& record);
   void add_drop(const TraceRecord& record);
-  void note_duplicate(const Attempt& first, const char* error, const broker::Partition& leader,
+  void note_duplicate(const Attempt& first, ErrorWord error, const broker::Partition& leader,
                       const formats::Entry& entry);
   void follow_gaps(Log& log, const broker::Partition& leader, const formats::Entry& entry);
 

@@ -68,6 +68,9 @@ bool Subscribers::on_record(const TraceRecord& record, const TracedTexts& texts)
     case ("pulsar.subscription.seeks"_label).hash():
       add_position(record);
       return true;
+    case ("process.kill"_label).hash():
+      flows_.add_death(record.actor);
+      return true;
     case ("controller.batch.applied"_label).hash():
       late_retentions_.compare_metadata();
       return true;
@@ -215,6 +218,7 @@ void Subscribers::add_departure(std::uint64_t key) {
     Past& past = remembered(subscriptions_, {place_.topic, place_.name});
     past.is_abandoned = consumer->link.expired() && subscription->backlog() > 0;
     past.was_out_of_permits = past.is_abandoned && consumer->permits <= 0;
+    past.left_unacknowledged = past.is_abandoned ? consumer->held_messages : 0;
   }
 }
 
@@ -223,10 +227,14 @@ bool Subscribers::is_abandoned(const broker::Partition& log, const pulsar::Subsc
   return found != subscriptions_.end() && found->second.is_abandoned;
 }
 
-bool Subscribers::was_out_of_permits(const broker::Partition& log,
-                                     const pulsar::Subscription& subscription) const {
+std::string Subscribers::last_consumer_text(const broker::Partition& log,
+                                            const pulsar::Subscription& subscription) const {
   const auto found = subscriptions_.find({log.identity().topic, subscription.name()});
-  return found != subscriptions_.end() && found->second.was_out_of_permits;
+  if (found == subscriptions_.end()) return "";
+  const Past& past = found->second;
+  if (past.was_out_of_permits) return ", and the last one had asked for no more messages";
+  if (past.left_unacknowledged == 0) return "";
+  return ", and the last one held " + counted(past.left_unacknowledged, "unacknowledged message");
 }
 
 std::string Subscribers::cause_in_log(const broker::Partition& log, const pulsar::Subscription& subscription,

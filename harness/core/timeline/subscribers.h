@@ -36,8 +36,9 @@ class Subscribers {
   void forget();
   // Whether the last consumer has lost its connection with work left, instead of closing.
   bool is_abandoned(const broker::Partition& log, const pulsar::Subscription& subscription) const;
-  // Whether it had no permits then, which is the likelier cause of the backlog.
-  bool was_out_of_permits(const broker::Partition& log, const pulsar::Subscription& subscription) const;
+  // Returns a clause if it had no permits or held messages then, which is the likelier cause of the backlog.
+  std::string last_consumer_text(const broker::Partition& log,
+                                 const pulsar::Subscription& subscription) const;
 
  private:
   // How one consumer was doing in one partition.
@@ -68,6 +69,7 @@ class Subscribers {
     TimeNs began_ns = 0;                              // It is 0 if that was before a reset.
     bool is_abandoned = false;
     bool was_out_of_permits = false;
+    std::int64_t left_unacknowledged = 0;
   };
   // The first of the two records that trace what happens to a subscription.
   struct Place {

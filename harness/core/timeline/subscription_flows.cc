@@ -7,6 +7,7 @@
 #include "sim/kernel/refusals.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/subscriptions/subscription.h"
+#include "sim/pulsar/wire/command_types.h"
 
 namespace wt::harness {
 namespace {
@@ -90,6 +91,7 @@ void SubscriptionFlows::on_cursor_move(const broker::Partition& leader,
   if (may_go_back) {
     flow.repeat.reset();
     flow.redeliveries.clear();
+    flow.acknowledged.clear();
     flow.leader_epoch = -1;
   }
   switch (move.cause) {
@@ -144,9 +146,65 @@ void SubscriptionFlows::on_cursor_move(const broker::Partition& leader,
     notes_.add_skip(subscription_text(name), leader.identity().name(), lapse);
 }
 
+void SubscriptionFlows::add_death(ProcessId process) {
+  constexpr std::size_t kMostRanges = 100;
+  for (auto& [key, flow] : flows_) {
+    const auto cursor = flow.owner == process ? flow.cursor.lock() : nullptr;
+    if (cursor == nullptr || !cursor->is_durable()) continue;
+    flow.owner_died_ns = cluster_.kernel().now();
+    flow.acknowledged = {{cursor->acks().mark(), flow.first}};
+    for (const auto& [first, end] : cursor->acks().ranges()) {
+      if (flow.acknowledged.size() == kMostRanges) break;
+      flow.acknowledged.emplace(end, first);
+    }
+  }
+}
+
+void SubscriptionFlows::find_lost_acknowledgement(Flow& flow, std::int64_t ordinal) const {
+  const auto range = flow.acknowledged.upper_bound(ordinal);
+  if (range == flow.acknowledged.end() || ordinal < range->second) return;
+  flow.repeat = Lapse{ordinal, std::min(range->first, flow.end), "crash",
+                      absl::StrCat("its broker went down", at(flow.owner_died_ns),
+                                   " with an acknowledgement that it had not stored"),
+                      flow.owner_died_ns};
+  flow.acknowledged.erase(range);
+}
+
+void SubscriptionFlows::on_fault(const FaultSite& site, const FaultDecision& fault) {
+  if (!fault.is(FaultAction::drop_request) || site.point->protocol != FaultProtocol::pulsar) return;
+  const bool is_ack = site.api_key == static_cast<std::int32_t>(pulsar::CommandType::ack);
+  if (!is_ack &&
+      site.api_key != static_cast<std::int32_t>(pulsar::CommandType::redeliver_unacknowledged_messages))
+    return;
+  const auto flow = flows_.find({subject_key(site.topic, site.partition), hash_text(site.group)});
+  if (flow == flows_.end()) return;
+  flow->second.dropped_command = Lapse{
+      .end = flow->second.end,
+      .cause = absl::StrCat("a fault rule dropped ", is_ack ? "an acknowledgement" : "a request to redeliver",
+                            at(cluster_.kernel().now()),
+                            ", and a broker redelivers by itself only after a consumer has disconnected")};
+}
+
+std::string SubscriptionFlows::dropped_command_text(const broker::Partition& log, const std::string& name,
+                                                    std::int64_t mark) const {
+  const auto flow = flows_.find(key_of(log, name));
+  if (flow == flows_.end() || flow->second.topic_id != log.identity().topic_id) return "";
+  const std::optional<Lapse>& dropped = flow->second.dropped_command;
+  return dropped && mark < dropped->end ? dropped->cause : "";
+}
+
 void SubscriptionFlows::on_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
                                     std::int64_t ordinal, std::uint32_t redeliveries) {
   Flow& flow = flow_of(leader, subscription.name());
+  if (flow.cursor.expired() || flow.leader_epoch != leader.leader_epoch()) {
+    flow.cursor = subscription.shared_cursor();
+    broker::Broker* const owner = cluster_.broker(leader.identity().broker);
+    flow.owner = owner == nullptr ? 0 : owner->process().id();
+  }
+  if (ordinal < flow.end) {
+    flow.dropped_command.reset();
+    find_lost_acknowledgement(flow, ordinal);
+  }
   if (flow.repeat) {
     notes_.add_repeat(subscription_text(subscription.name()), leader.identity().name(), flow.repeat, ordinal,
                       ordinal + 1);
@@ -217,6 +275,12 @@ void SubscriptionFlows::note_expiry(const broker::Partition& log, const std::str
 void SubscriptionFlows::on_intervention(const Intervention& intervention) {
   if (intervention.kind == Intervention::Kind::reset) is_resetting_ = true;
   if (intervention.kind == Intervention::Kind::reset_done) is_resetting_ = false;
+  if (intervention.kind != Intervention::Kind::move_subscription) return;
+  // An administrator may have made the subscription anew, without its acknowledgements.
+  const std::uint64_t name = hash_text(intervention.name);
+  for (auto& [key, flow] : flows_) {
+    if (intervention.name.empty() || key.second == name) flow.acknowledged.clear();
+  }
 }
 
 void SubscriptionFlows::forget() {

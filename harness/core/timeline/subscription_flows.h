@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +14,10 @@
 #include "harness/core/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
 #include "sim/faults/observer.h"
+
+namespace wt::pulsar {
+class Cursor;
+}
 
 namespace wt::harness {
 
@@ -25,6 +30,11 @@ class SubscriptionFlows final : public Observer {
   void add_start(const broker::Partition& log, const std::string& name, std::int64_t start);
   // A consumer has closed or lost its connection. `partition` is a subject_key().
   void add_departure(std::uint64_t partition, const std::string& name);
+  // The process is about to lose its memory.
+  void add_death(ProcessId process);
+  // Returns a clause if a fault has dropped a command while the entry `mark` was unacknowledged, or nothing.
+  std::string dropped_command_text(const broker::Partition& log, const std::string& name,
+                                   std::int64_t mark) const;
   // Messages may expire unread in a subscription that nobody uses, so these two are for one with a consumer.
   // The first returns a clause about the entries that have expired, or nothing, and the second notes them.
   std::string expiry_text(const broker::Partition& log, const std::string& name) const;
@@ -36,6 +46,7 @@ class SubscriptionFlows final : public Observer {
                       const CursorMove& move) override;
   void on_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
                    std::int64_t ordinal, std::uint32_t redeliveries) override;
+  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
   void on_intervention(const Intervention& intervention) override;
 
  private:
@@ -57,11 +68,17 @@ class SubscriptionFlows final : public Observer {
     std::optional<Lapse> expired_entries;
     std::optional<Lapse> own_expiry;  // Its range is empty, and lies at the first unacknowledged entry.
     std::map<std::int64_t, Redelivery> redeliveries;
+    std::optional<Lapse> dropped_command;  // Its range has the entries that had been delivered.
+    std::weak_ptr<const pulsar::Cursor> cursor;
+    ProcessId owner = 0;
+    TimeNs owner_died_ns = 0;
+    std::map<std::int64_t, std::int64_t> acknowledged;  // The ranges that it knew then, from end to start.
   };
   using Key = std::pair<std::uint64_t, std::uint64_t>;  // subject_key(), and the hash of the name
 
   static Key key_of(const broker::Partition& log, const std::string& name);
   Flow& flow_of(const broker::Partition& log, const std::string& name);
+  void find_lost_acknowledgement(Flow& flow, std::int64_t ordinal) const;
   void count_redelivery(Flow& flow, const broker::Partition& log, const std::string& name,
                         std::int64_t ordinal, std::uint32_t count);
   std::string at(TimeNs time_ns) const;

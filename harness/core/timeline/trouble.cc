@@ -36,16 +36,18 @@ const char* plural_of(Trouble::Kind kind) {
   return kTroubleNames.at(static_cast<std::size_t>(kind)).second;
 }
 
-void Findings::affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
-                      absl::FunctionRef<std::string()> sentence, TimeNs time_ns, const std::string& error) {
+Trouble& Findings::affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
+                          absl::FunctionRef<std::string()> sentence, TimeNs time_ns,
+                          const std::string& error) {
   const auto rank = [](std::string_view name) { return std::pair(name.starts_with("__"), name); };
   const auto [place, is_new] = causes_.emplace(std::pair(kind, cause), troubles_.size());
   if (is_new) troubles_.push_back({kind, "", {}, time_ns, error});
   Trouble& trouble = troubles_[place->second];
   trouble.partitions.push_back(partition);
-  if (rank(trouble.partitions.front()) < rank(partition)) return;
+  if (rank(trouble.partitions.front()) < rank(partition)) return trouble;
   trouble.partitions.front().swap(trouble.partitions.back());
   trouble.text = sentence();
+  return trouble;
 }
 
 std::vector<Trouble> Findings::take() {

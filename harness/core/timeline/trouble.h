@@ -33,18 +33,21 @@ struct Trouble {
   std::string text;
   std::vector<std::string> partitions{};  // such as "orders-1"
   TimeNs time_ns = 0;                     // When it began, or 0 if that is unknown. A report opens there.
-  // The error that a refused client got, or a word that begins with "flow." for what has happened to records.
-  // Unlike the text, it is the same for other clients.
+  // The error that a refused client got, or a word for what has happened to records. Unlike the text, it is
+  // the same for other clients.
   std::string error{};
+  bool is_flow = false;  // It was found by following the records, and no response or state shows it.
 };
 
 // Collects troubles, and gives the partitions that have one cause one sentence.
 class Findings {
  public:
   void add(Trouble trouble) { troubles_.push_back(std::move(trouble)); }
-  // The sentence describes a user's partition if it can, and of those the first by name.
-  void affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
-              absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0, const std::string& error = "");
+  // The sentence describes a user's partition if it can, and of those the first by name. The result is valid
+  // until the next trouble is added.
+  Trouble& affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
+                  absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0,
+                  const std::string& error = "");
   // Returns the troubles in the order in which they were found.
   std::vector<Trouble> take();
 

@@ -65,18 +65,19 @@ void WriteNotes::on_stored(const broker::Partition& leader, std::int64_t offset,
 
 void WriteNotes::examine(Findings& found) const {
   std::set<std::tuple<Trouble::Kind, std::string, std::string>> named;
-  const auto name = [&](const Kept& kept, const char* error) {
+  const auto name = [&](const Kept& kept, ErrorWord error) {
     const Note& note = kept.note;
     if (!named.emplace(note.kind, note.writer, kept.partition).second) return;
-    found.affect(
-        note.kind, note.writer + "\n" + error, kept.partition, [&note] { return note.text; }, note.time_ns,
-        error);
+    Trouble& trouble = found.affect(
+        note.kind, note.writer + "\n" + error.text, kept.partition, [&note] { return note.text; },
+        note.time_ns, error.text);
+    trouble.is_flow = error.is_flow;
   };
   const controller::ImagePtr image = cluster_.image();
   const auto topic_of = [&image](const Kept& kept) { return image->topic(kept.place.topic_id); };
   for (const Kept& kept : stored_) {
     const bool outlasts_topic = kept.place.offset >= 0 && topic_of(kept) == nullptr;
-    name(kept, outlasts_topic && *kept.note.error == '\0' ? kDuplicateWord : kept.note.error);
+    name(kept, outlasts_topic && *kept.note.error.text == '\0' ? kDuplicateWord : kept.note.error);
   }
   for (const Kept& kept : open_) {
     const controller::TopicState* const topic = topic_of(kept);

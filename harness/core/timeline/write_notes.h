@@ -12,10 +12,23 @@
 
 namespace wt::harness {
 
-// `convert` requires a scenario to repeat the duplicates without an error word, so these have one: those with
-// another timestamp, after a response that has left the broker, or in a topic that is gone.
-inline constexpr const char* kDuplicateWord = "flow.duplicate";
-inline constexpr const char* kReorderedWord = "flow.reordered";
+// The `error` and `is_flow` of a note's Trouble.
+struct ErrorWord {
+  constexpr ErrorWord(const char* error = "") : text(error) {}
+  static constexpr ErrorWord of_flow(const char* text) {
+    ErrorWord word(text);
+    word.is_flow = true;
+    return word;
+  }
+
+  const char* text;
+  bool is_flow = false;
+};
+
+// `convert` fails if a scenario lacks a duplicate that is no flow, so these are flows: those with another
+// timestamp, after a response that has left the broker, or in a topic that is gone.
+inline constexpr ErrorWord kDuplicateWord = ErrorWord::of_flow("flow.duplicate");
+inline constexpr ErrorWord kReorderedWord = ErrorWord::of_flow("flow.reordered");
 
 class WriteNotes final : public Observer {
  public:
@@ -23,7 +36,7 @@ class WriteNotes final : public Observer {
     Trouble::Kind kind = Trouble::Kind::duplicate;
     std::string writer;
     std::string text;
-    const char* error = "";
+    ErrorWord error{};
     TimeNs time_ns = 0;
     std::uint64_t doubt = 0;  // the number of the first request, if it has one
   };

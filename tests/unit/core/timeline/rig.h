@@ -107,7 +107,7 @@ struct Rig {
   std::string flows() {
     std::string text;
     for (const Trouble& one : timeline.all_troubles(kAtTheEnd)) {
-      if (one.error.starts_with("flow.")) text += (text.empty() ? "" : "\n") + one.error + ": " + one.text;
+      if (one.is_flow) text += (text.empty() ? "" : "\n") + one.error + ": " + one.text;
     }
     return text;
   }

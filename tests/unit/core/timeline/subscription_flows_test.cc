@@ -160,6 +160,42 @@ TEST_CASE("an unload is named only if it has set a redelivery count back") {
           Contains("when the topic is unloaded or moves, so a dead letter comes late or never."));
 }
 
+TEST_CASE("a crash is named only if it has taken an acknowledgement") {
+  SubscriptionRig rig;
+  rig.write(2);
+  rig.receive();
+  const bool is_lost = GENERATE(false, true);
+  if (is_lost) {
+    rig.run("add_rule", R"("point":"metadata.cas","action":"hold","once":true)");
+    rig.run("acknowledge", R"("client":"c")");
+  }
+  rig.run("crash_leader", R"("topic":"orders")");
+  rig.pass(5);
+  rig.receive();
+  if (is_lost) {
+    CHECK_THAT(rig.flows(),
+               StartsWith("flow.repeated.crash: The subscription mail has received entries 2 to 3"));
+  } else {
+    CHECK(rig.flows() == "");
+  }
+}
+
+TEST_CASE("a dropped request to redeliver explains a backlog until the message comes again") {
+  SubscriptionRig rig;
+  rig.write();
+  rig.receive();
+  rig.run("add_rule", R"("point":"pulsar.command.received","command":"REDELIVER_UNACKNOWLEDGED_MESSAGES",
+      "action":"drop_request","once":true)");
+  rig.run("negative_acknowledge", R"("client":"c")");
+  rig.pass(10);
+  CHECK_THAT(rig.at_the_end(), Contains("a backlog of 1: a fault rule dropped a request to redeliver at "));
+  rig.unload();
+  rig.receive();
+  rig.run("remove_client", R"("client":"c")");
+  CHECK_THAT(rig.at_the_end(),
+             Contains("it has no consumer, and the last one held 1 unacknowledged message."));
+}
+
 TEST_CASE("a reset deletes a backlog in silence, even if the timeline forgets before it") {
   SubscriptionRig rig;
   rig.leave();
