@@ -93,9 +93,11 @@ int convert_recording(const ConvertArguments& arguments) {
         "It has the final state, but lacks " + counted(result.dropped_faults, "fault") + " that fired.";
   if (!conversion.difference.empty()) {
     verdict = "does not reproduce the recording. " + conversion.difference;
-  } else if (!missing.empty()) {
+  } else if (const std::int64_t problems = std::ssize(missing) + result.missing_flows; problems > 0) {
     verdict = "reproduces the recording only in part: it has the final state, but lacks " +
-              counted(std::ssize(missing), "problem") + " of the diagnosis.";
+              counted(problems, "problem") + " of the diagnosis.";
+  } else if (result.needs_no_fault) {
+    verdict = "reproduces the recording only in part: no step fails without its faults.";
   }
   if (!conversion.difference.empty() && result.dropped_faults == 0)
     exit_code = std::max(exit_code, kExitDifference);

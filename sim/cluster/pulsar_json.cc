@@ -2,11 +2,11 @@
 
 #include <absl/strings/escaping.h>
 
+#include "sim/cluster/json_bytes.h"
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/formats/schema/schema_text.h"
-#include "sim/formats/text/utf8.h"
 #include "sim/kafka/wire/json/from_json.h"
 #include "sim/pulsar/handlers/outcomes.h"
 
@@ -18,9 +18,7 @@ json::object fields_to_json(const schema::Table& table, const void* object) {
 }
 
 void put_payload(json::object& to, const Slice& payload) {
-  const std::string bytes(payload.text());
-  const bool is_text = is_utf8(bytes);
-  to[is_text ? "payload" : "payloadBase64"] = is_text ? bytes : absl::Base64Escape(bytes);
+  put_text_or_base64(to, "payload", BytesIn::raw_body, std::string(payload.text()));
 }
 
 void put_entry(json::object& to, formats::PulsarPayload entry) {

@@ -264,12 +264,12 @@ class Recordings(Conversions):
         self.assertEqual((self.folder / "run.wtj").read_bytes(), whole)
 
 
-def client_python(*packages):
+def client_python(*packages, name="round_trip_python"):
     sys.path.append(str(TESTS / "interop"))  # for the modules that clients.py imports
     clients = runpy.run_path(str(TESTS / "interop/clients.py"))
     try:
         if packages:
-            return clients["Python"]("record_decoding/round_trip", *packages).prepare("round_trip_python")[0]
+            return clients["Python"]("record_decoding/round_trip", *packages).prepare(name)[0]
         return clients["CLIENTS"]["confluent_kafka"].prepare("confluent_kafka")[0]
     except clients["CannotBeHad"] as reason:
         raise unittest.SkipTest(str(reason)) from None

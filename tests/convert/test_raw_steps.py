@@ -6,11 +6,12 @@ from test_convert import TESTS, Conversions, Diagnosed, client_python
 
 
 class RawSteps(Conversions):
-    def scenario_of(self, situation):
-        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", "--", client_python(*Diagnosed.PACKAGES),
-                      "-B", TESTS / "convert/untranslated.py", situation)
+    def scenario_of(self, situations, *flags):
+        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", *flags, "--",
+                      client_python(*Diagnosed.PACKAGES), "-B", TESTS / "convert/untranslated.py", *situations.split())
         text = self.convert("run.wtj")
         self.assertNotIn("is left out", text)
+        self.assertNotRegex(text, "diagnosis lacks|also passes without")
         return text
 
     def run_edited(self, pattern, replacement, code):
@@ -61,6 +62,29 @@ class RawSteps(Conversions):
         self.assert_in_order(self.scenario_of("pulsar_unanswered_send"), "drop_request", '"payload":"jam"',
                              'error: "Timeout"')
         self.assert_needs_its_fault()
+
+    def test_goes_on_after_a_reset(self):
+        self.assert_in_order(self.scenario_of("stale_generation reset overtaken_retry"), "ILLEGAL_GENERATION",
+                             "reset {", 'api: "Produce"', "NOT_ENOUGH_REPLICAS")
+        self.assert_in_order(self.scenario_of("pulsar_refused_seek reset pulsar_unanswered_send"), 'command: "SEEK"',
+                             "reset {", 'error: "Timeout"')
+
+    def test_follows_a_frozen_clock(self):
+        self.assert_in_order(self.scenario_of("taken_instance_id pulsar_refused_seek", "--clock", "frozen"),
+                             "UNRELEASED_INSTANCE_ID", 'command: "SEEK"')
+
+    def test_keeps_a_share_group(self):
+        self.assert_in_order(self.scenario_of("lookup_by_time share_group"), "ShareGroupHeartbeat", "ShareFetch",
+                             '"deliveryCount":1', "ShareAcknowledge")
+
+    def test_expects_the_outcome_of_each_expiry(self):
+        self.assert_in_order(self.scenario_of("lookup_by_time reset expired_member"), 'member: "nobody"',
+                             'error: "not_found"', 'member: "${zombie.member}"', "UNKNOWN_MEMBER_ID")
+
+    def test_a_forgotten_batch_needs_its_restart(self):
+        self.assert_in_order(self.scenario_of("retries_after_a_restart", "--log-kind", "replicated", "--brokers", "1"),
+                             "drop_answer", "crash_broker", 'api: "Produce"', "OUT_OF_ORDER_SEQUENCE_NUMBER")
+        self.run_edited(r"(crash|restart)_broker \{[^}]*\}", "advance { ms: 1 }", code=1)
 
 
 if __name__ == "__main__":

@@ -8,8 +8,6 @@ from test_convert import PROGRAMS, TESTS, Conversions
 
 # The reason of each exception, by the name of its recording.
 EXCEPTIONS = {
-    "a_consumer_that_stops_polling_before_its_first_fetch_is_named_below_a_failure.3":
-        "Nothing happens after the last response, so the conversion takes the final pause for that command's time.",
     "denied_clients_fail_at_once": "A conversion leaves out the cluster's security settings.",
     "the_live_diagnosis_of_a_large_cluster_is_reused_for_nine_calls__or_until_a_command.1":
         "The test pauses a broker without a command, so its recording does not replay.",

@@ -1,13 +1,14 @@
-"""Gets real clients into the situation that its argument names, which no simulated client repeats."""
+"""Gets real clients into the situations that its arguments name, which no simulated client repeats."""
 import contextlib
 import json
 import os
 import sys
 import time
+import urllib.error
 import urllib.request
 
 import pulsar
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient
 
 SERVERS = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "log_level": 0}
@@ -133,6 +134,49 @@ def lookup_by_time():
     assert reader.offsets_for_times([TopicPartition("orders", 0, 1_600_000_005_000)], 60)[0].offset == 1
 
 
+def reset():
+    urllib.request.urlopen(f"{os.environ['WAVETANK_CONTROL']}/v1/reset", b"{}").close()
+
+
+def expired_member():
+    write(["${id}"], key="${id}")
+    zombie = member("zombie")
+    assert zombie.poll(60).value() == b"${id}"
+    with refusal(urllib.error.HTTPError):
+        call("commands/expire_member", group="billing", member="nobody")
+    call("commands/expire_member", group="billing", member=zombie.memberid())
+    with refusal(KafkaException):
+        zombie.commit(asynchronous=False)
+    return zombie
+
+
+def share_group():
+    packer = ShareConsumer(settings(client_id="packer", group_id="packing"))
+    packer.subscribe(["orders"])
+    while not packer.poll(1):
+        write("a")
+    packer.commit_sync(60)
+    packer.close()
+
+
+def retries_after_a_restart():
+    shop = Producer(settings(client_id="shop", enable_idempotence=True, reconnect_backoff_max_ms=200))
+    shop.produce("orders", "0")
+    assert shop.flush(60) == 0
+    call("rules", point="kafka.request.received", api="Produce", times=3, action="drop_answer")
+    for stored, value in enumerate("abc", 2):
+        shop.produce("orders", value)
+        while call("topics/orders/partitions/0")["hw"] < stored:
+            time.sleep(0.1)
+    call("commands/crash_broker", broker=1)
+    time.sleep(1)
+    call("commands/restart_broker", broker=1)
+    with refusal((KafkaException, SystemError)):
+        shop.flush(60)
+        shop.produce("orders", "d")
+    return shop
+
+
 def pulsar_client():
     return pulsar.Client(os.environ["PULSAR_SERVICE_URL"], operation_timeout_seconds=3,
                          logger=pulsar.ConsoleLogger(pulsar.LoggerLevel.Error))
@@ -144,6 +188,7 @@ def pulsar_refused_seek():
     mail = client.subscribe("orders", "mail")
     shop.send(b"tea", partition_key="7")
     shop.send(b"\xff")
+    shop.send(b"${id}")
     first = mail.receive(60_000)
     mail.acknowledge(first)
     call("rules", point="pulsar.command.received", command="SEEK", once=True, action="answer", error="NotAllowedError")
@@ -162,6 +207,7 @@ def pulsar_unanswered_send():
     return client, shop
 
 
-kept = globals()[sys.argv[1]]()
-# A normal exit would wait for the threads of the clients.
-os._exit(0)
+if __name__ == "__main__":
+    kept = [globals()[name]() for name in sys.argv[1:]]
+    # A normal exit would wait for the threads of the clients.
+    os._exit(0)

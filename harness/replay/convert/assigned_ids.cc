@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/replay/convert/names.h"
-
 namespace wt::harness::convert {
 namespace {
 
@@ -87,7 +85,7 @@ void AssignedIds::name_ids(json::object& fields, bool is_pulsar) {
     if (known == sources_.end()) continue;
     Source& source = known->second;
     if (source.name.empty()) {
-      source.name = unique_name(source.stem, names_);
+      source.name = names_.take(source.stem);
       source.step->save[source.name] = source.pointer;
     }
     value = "${" + source.name + "}";

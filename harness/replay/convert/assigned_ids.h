@@ -3,9 +3,9 @@
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 
+#include "harness/replay/convert/names.h"
 #include "harness/replay/convert/transcript.h"
 
 namespace wt::harness::convert {
@@ -31,7 +31,7 @@ class AssignedIds {
                 const std::string& client, const StepRef& step);
 
   std::map<std::string, Source> sources_;  // by the kind and the value of the id
-  std::set<std::string> names_;
+  UniqueNames names_;
 };
 
 }  // namespace wt::harness::convert

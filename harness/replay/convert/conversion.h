@@ -22,11 +22,6 @@ Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& 
                           Timing timing = Timing::brief);
 // Runs the scenario as its file would be read, and returns how it ends otherwise than the transcript.
 std::string find_difference(const scenario::Scenario& written, const Transcript& transcript);
-// Whether the diagnosis has found it by following the records. Released conversions ended well without such
-// troubles, so one that a scenario lacks is only noted.
-inline bool is_flow(const Trouble& trouble) {
-  return trouble.error.starts_with("flow.");
-}
 // Runs the scenario, and returns the troubles of the recording's diagnosis that its own lacks.
 std::vector<Trouble> missing_troubles(const scenario::Scenario& written, const Transcript& transcript);
 // Counts the faults that fired in the recording and that the scenario leaves out or never reaches.

@@ -63,8 +63,7 @@ class Draft {
   void on_call(std::string_view request);
   void on_response(std::string_view response);
   void on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
-  // Takes the responses that pending commands have got, which came at that time.
-  void collect_responses(TimeNs time_ns);
+  void on_record(TimeNs time_ns);
   // Decides by the stored records which of the unanswered sends had an effect.
   void finish();
 
@@ -82,12 +81,15 @@ class Draft {
   void add_topics();
   void add_crashes();
   bool changes_nothing(const json::object& call);
+  // Takes the responses that pending commands have got. None counts as later than that time.
+  void collect_responses(TimeNs limit_ns);
   void take_response(ActionRef command, const json::object& response);
   void settle_sends();
 
   SimulatedCluster& simulated_;
   Transcript& transcript_;
   std::uint64_t sequence_ = 0;
+  TimeNs last_record_ns_ = 0;
   std::map<ConnectionId, bool> is_real_;
   std::map<std::size_t, std::set<ConnectionId>> connections_;
   std::vector<Open> open_;

@@ -1,6 +1,7 @@
 #include "harness/replay/convert/fallback.h"
 
 #include <algorithm>
+#include <array>
 
 #include "harness/replay/convert/raw_steps.h"
 #include "harness/replay/scenario/play.h"
@@ -28,16 +29,45 @@ struct Candidate {
 
 // Whether it is about records that were lost, skipped, repeated or reordered, which no single response shows.
 bool concerns_records(const Trouble& trouble) {
-  return is_flow(trouble) || trouble.kind == Trouble::Kind::lost || trouble.kind == Trouble::Kind::duplicate;
+  return trouble.is_flow || trouble.kind == Trouble::Kind::lost || trouble.kind == Trouble::Kind::duplicate;
 }
 
-// Steps can also just write the records as a fault has left them.
-bool passes_without_rules(scenario::Scenario scenario, const Transcript& transcript) {
+constexpr auto kFaultCommands = std::to_array<std::string_view>(
+    {"crash_broker", "stop_broker", "pause_broker", "close_port", "crash_controller", "pause_controller",
+     "crash_bookie", "damage", "crash_leader", "move_leader", "move_leaders", "move_coordinator",
+     "elect_leader", "power_off", "wipe_disk", "set_disk_bytes", "expire_member", "block", "clog"});
+// These may be refused once there is nothing to repair.
+constexpr auto kRepairCommands =
+    std::to_array<std::string_view>({"restart_broker", "resume_broker", "open_port", "restart_controller",
+                                     "resume_controller", "restart_bookie", "unblock", "unclog"});
+
+// Returns nothing if the scenario has no fault.
+std::optional<scenario::Scenario> without_faults(scenario::Scenario scenario) {
+  std::size_t faults = std::erase_if(scenario.steps, [](const scenario::Step& step) {
+    return std::ranges::count(kFaultCommands, step.word()) > 0;
+  });
   for (scenario::Step& step : scenario.steps) {
+    if (std::ranges::count(kRepairCommands, step.word()) > 0) step.may_fail = true;
     if (step.word() != "add_rule") continue;
-    step.call = {{"do", "add_rule"}, {"point", text_at(step.call, "point")}, {"action", "observe"}};
+    // Later steps may name the rule, so it stays.
+    step.call = {
+        {"do", "add_rule"}, {"point", text_at(step.call, "point")}, {"action", "observe"}, {"once", true}};
+    ++faults;
   }
-  return find_difference(scenario, transcript).empty();
+  return faults > 0 ? std::optional(std::move(scenario)) : std::nullopt;
+}
+
+// Whether a trouble goes away with the faults while every step still passes, so that no step asserts it. A
+// trouble that stays has another cause. `missing` are those that the scenario lacks even with its faults.
+bool passes_without_cause(const scenario::Scenario& scenario, const Transcript& transcript,
+                          const std::vector<Trouble>& missing) {
+  const auto count = [](const std::vector<Trouble>& troubles) {
+    return std::ranges::count_if(troubles, concerns_records);
+  };
+  if (count(transcript.troubles) == count(missing)) return false;
+  const std::optional<scenario::Scenario> calm = without_faults(scenario);
+  return calm && find_difference(*calm, transcript).empty() &&
+         count(missing_troubles(*calm, transcript)) > count(missing);
 }
 
 // Returns whether the scenario still passes, and leaves it as it was if not.
@@ -60,19 +90,20 @@ Candidate assess(Conversion conversion, const Transcript& transcript) {
   Shortcomings& lacks = out.shortcomings;
   lacks.differs = !own.difference.empty();
   if (lacks.differs) return out;
-  for (const Trouble& trouble : missing_troubles(own.scenario, transcript)) {
-    ++(is_flow(trouble) ? lacks.missing_flows : lacks.missing_troubles);
-    if (is_flow(trouble)) {
+  const std::vector<Trouble> missing = missing_troubles(own.scenario, transcript);
+  for (const Trouble& trouble : missing) {
+    ++(trouble.is_flow ? lacks.missing_flows : lacks.missing_troubles);
+    if (trouble.is_flow) {
       own.notes.insert("The scenario's diagnosis lacks this: " + trouble.text);
     } else {
       out.result.missing.push_back(trouble.text);
     }
   }
   lacks.dropped_faults = out.result.dropped_faults = dropped_faults(own, transcript);
-  lacks.needs_no_fault = !transcript.faults.empty() &&
-                         std::ranges::any_of(transcript.troubles, concerns_records) &&
-                         passes_without_rules(own.scenario, transcript);
-  if (lacks.needs_no_fault) own.notes.insert("The scenario also passes without its fault rules.");
+  out.result.missing_flows = lacks.missing_flows;
+  lacks.needs_no_fault = out.result.needs_no_fault = passes_without_cause(own.scenario, transcript, missing);
+  if (lacks.needs_no_fault)
+    own.notes.insert("The scenario also passes without the faults that caused its problem.");
   lacks.lacks_final_trouble = !expect_troubled_partitions(own.scenario, transcript);
   if (lacks.lacks_final_trouble)
     own.notes.insert("The final LSO or leader is not expected, because the scenario ends with another.");

@@ -61,21 +61,23 @@ json::value outcome_in(const json::value& part) {
 }
 
 bool is_heartbeat(const Exchange& exchange) {
-  return exchange.api.ends_with("Heartbeat");
+  return exchange.purpose == Purpose::heartbeat;
 }
 
 // Whether sending it again changes nothing but the time at which its client was last heard.
 bool is_repeatable(const Exchange& exchange) {
   return !exchange.is_struck && exchange.response && !exchange.api.empty() &&
-         (exchange.only_reads || is_heartbeat(exchange) || !exchange.error.empty() ||
-          exchange.api == "Fetch" || exchange.api == "OffsetCommit" || exchange.api == "OffsetFetch" ||
-          exchange.api == "ListOffsets");
+         (exchange.only_reads() || is_heartbeat(exchange) || !exchange.error.empty() ||
+          exchange.purpose == Purpose::fetch || exchange.purpose == Purpose::position);
 }
 
 class Selection {
  public:
   Selection(const Wire& wire, const Transcript& transcript, Fidelity fidelity)
-      : wire_(wire), transcript_(transcript), fidelity_(fidelity), kept_(wire.exchanges.size()) {}
+      : wire_(wire), fidelity_(fidelity), kept_(wire.exchanges.size()) {
+    for (const Trouble& trouble : transcript.troubles) diagnosed_errors_.insert(trouble.error);
+    for (const TopicId& one : wire.topic_ids) topics_.insert(one.topic);
+  }
 
   std::vector<bool> take() {
     for (std::size_t index = 0; index < kept_.size(); ++index) {
@@ -92,27 +94,22 @@ class Selection {
     std::size_t last = 0;
   };
 
-  bool is_diagnosed(const std::string& error) const {
-    return std::ranges::any_of(transcript_.troubles,
-                               [&error](const Trouble& one) { return one.error == error; });
-  }
   // The scenario creates such a topic with a step of its own.
   bool announces_topic(const Exchange& exchange) const {
     if (exchange.api != "Metadata") return false;
     return std::ranges::all_of(items(member(*exchange.response, "topics")), [this](const json::value& topic) {
-      return text_at(topic, "errorCode") == "NONE" ||
-             std::ranges::count(wire_.topic_ids, text_at(topic, "name"), &TopicId::topic) > 0;
+      return text_at(topic, "errorCode") == "NONE" || topics_.contains(text_at(topic, "name"));
     });
   }
   bool matters(const Exchange& exchange) const {
     if (exchange.is_struck) return true;
     if (exchange.is_plain_write && fidelity_ == Fidelity::translated_writes) return false;
-    if (!exchange.response) return !exchange.only_reads && exchange.api != "Fetch";
-    if (exchange.error.empty()) return !exchange.only_reads;
+    if (!exchange.response) return !exchange.only_reads() && exchange.purpose != Purpose::fetch;
+    if (exchange.error.empty()) return !exchange.only_reads();
     // A scenario fetches without sessions.
     if (exchange.error.find("FETCH_SESSION") != std::string::npos || exchange.api == "ApiVersions")
       return false;
-    if (is_diagnosed(exchange.error)) return true;
+    if (diagnosed_errors_.contains(exchange.error)) return true;
     return !announces_topic(exchange) && (fidelity_ == Fidelity::exact || !is_misdirected(exchange));
   }
 
@@ -151,7 +148,8 @@ class Selection {
   }
 
   const Wire& wire_;
-  const Transcript& transcript_;
+  std::set<std::string> diagnosed_errors_;
+  std::set<std::string> topics_;  // All that have ever existed.
   Fidelity fidelity_;
   std::vector<bool> kept_;
   std::map<std::pair<std::size_t, std::string>, Run> runs_;  // by link and API

@@ -3,7 +3,7 @@
 
 #include <absl/strings/ascii.h>
 
-#include <set>
+#include <map>
 #include <string>
 
 namespace wt::harness::convert {
@@ -16,10 +16,19 @@ inline std::string name_stem(const std::string& client_id) {
   return stem == "rdkafka" ? "" : stem;
 }
 
-inline std::string unique_name(const std::string& stem, std::set<std::string>& taken) {
-  std::string name = stem;
-  for (int number = 2; !taken.insert(name).second; ++number) name = stem + "-" + std::to_string(number);
-  return name;
-}
+class UniqueNames {
+ public:
+  void reserve(const std::string& name) { last_numbers_.try_emplace(name, 1); }
+  // Returns the stem, or if that is taken, the stem with the lowest free number.
+  std::string take(const std::string& stem) {
+    std::string name = stem;
+    while (!last_numbers_.try_emplace(name, 1).second)
+      name = stem + "-" + std::to_string(++last_numbers_.at(stem));
+    return name;
+  }
+
+ private:
+  std::map<std::string, int> last_numbers_;  // For each taken name, the last number that was tried behind it.
+};
 
 }  // namespace wt::harness::convert

@@ -4,6 +4,7 @@
 
 #include "harness/replay/convert/assigned_ids.h"
 #include "harness/replay/convert/names.h"
+#include "sim/controller/names.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -29,10 +30,17 @@ class RawWriter {
         kept_(kept_exchanges(wire, transcript, fidelity)),
         clock_ns_(transcript.begin_ns) {
     for (const Action& action : transcript.actions) {
-      if (text_at(action.call, "do") == "add_client") names_.insert(text_at(action.call, "name"));
+      if (text_at(action.call, "do") == "add_client") names_.reserve(text_at(action.call, "name"));
     }
     for (const Hit& hit : wire.hits) {
       if (hit.exchange) hits_.emplace(*hit.exchange, &hit);
+    }
+    std::uint64_t end = 0;
+    for (std::size_t index = 0; index < kept_.size(); ++index) {
+      const Exchange& one = wire.exchanges[index];
+      if (!kept_[index] || one.purpose != Purpose::topic_change) continue;
+      end = std::max(end, one.ended.sequence);
+      topic_changes_[one.asked.sequence] = end;
     }
   }
 
@@ -74,14 +82,8 @@ class RawWriter {
   }
   // Whether a kept request has created or deleted that topic.
   bool is_work_of_raw_step(const Action& action) const {
-    for (std::size_t index = 0; index < kept_.size(); ++index) {
-      const Exchange& one = wire_.exchanges[index];
-      const bool is_open = one.asked.sequence < action.sequence && action.sequence < one.ended.sequence;
-      if (kept_[index] && is_open &&
-          (one.api.ends_with("Topics") || one.api == "PRODUCER" || one.api == "SUBSCRIBE"))
-        return true;
-    }
-    return false;
+    const auto later = topic_changes_.lower_bound(action.sequence);
+    return later != topic_changes_.begin() && action.sequence < std::prev(later)->second;
   }
   template <class Item>
   void list_all(const std::vector<Item>& items, Event::Kind kind) {
@@ -152,8 +154,9 @@ class RawWriter {
         add({{"do", "release_rule"}, {"rule", held.mapped()}});
     } else if (action.is_inferred) {
       // A raw request that only looks the topic up may have created it.
-      add(action.call)->may_fail = std::ranges::any_of(
-          wire_.exchanges, [](const Exchange& one) { return one.only_reads && one.is_struck; });
+      const bool was_sought =
+          sought_topics_.erase(controller::full_topic_name(text_at(action.call, "name"))) > 0;
+      add(action.call)->may_fail = was_sought && word == "create_topic";
     } else {
       out_.push_back(action);
       out_.back().needs = out_.back().held_by = std::nullopt;
@@ -170,12 +173,13 @@ class RawWriter {
     advance_to(expiry.at.time_ns);
     json::object call = expiry.call;
     ids_.name_ids(call, false);
-    add(std::move(call))->may_fail = true;
+    const StepRef step = add(std::move(call));
+    if (!expiry.error.empty()) step->expect = json::object{{"error", expiry.error}};
   }
   void write_hit(const Hit& hit, std::list<Action>::iterator before) {
     const StepRef step = insert(before, hit.call);
     if (text_at(hit.call, "action") != "hold") return;
-    step->name = unique_name("hold", step_names_);
+    step->name = step_names_.take("hold");
     holds_.emplace(hit.rule, step->name);
   }
   // Its cause is the step that was under way, or else the time that has passed since.
@@ -188,7 +192,7 @@ class RawWriter {
     if (!is_new) return known->second;
     const Link& link = wire_.links[exchange.link];
     const std::string stem = name_stem(link.name);
-    known->second = unique_name(stem.empty() ? "client" : stem, names_);
+    known->second = names_.take(stem.empty() ? "client" : stem);
     json::object call{{"do", "add_client"}, {"name", known->second}};
     if (!link.is_pulsar) {
       call["kafka_admin"] = json::object();
@@ -244,10 +248,16 @@ class RawWriter {
     ids_.offer(*exchange.response, link.is_pulsar, clients_.at(exchange.link), step);
   }
 
+  void note_lookup(const json::object& body) {
+    if (body.contains("topic")) sought_topics_.insert(text_at(body, "topic"));
+    for (const json::value& topic : items(member(body, "topics")))
+      sought_topics_.insert(controller::full_topic_name(text_at(topic, "name")));
+  }
   void write_request(std::size_t index, bool is_undisturbed) {
     const Exchange& exchange = wire_.exchanges[index];
     const bool is_pulsar = wire_.links[exchange.link].is_pulsar;
     advance_to(exchange.asked.time_ns);
+    if (exchange.only_reads()) note_lookup(exchange.body);
     json::object call = call_for(exchange, client_for(exchange));
     for (auto [hit, end] = hits_.equal_range(index); hit != end; ++hit) write_hit(*hit->second, out_.end());
     const DurationNs took_ns = exchange.ended.time_ns - exchange.asked.time_ns;
@@ -266,7 +276,7 @@ class RawWriter {
       return expect_response(exchange, step);
     }
     if (!is_pulsar) {
-      step->name = unique_name(exchange.api, step_names_);
+      step->name = step_names_.take(exchange.api);
       step->background = step->may_fail = true;
       noticed_.insert(exchange.link);
     }
@@ -303,14 +313,17 @@ class RawWriter {
   Fidelity fidelity_;
   std::vector<bool> kept_;
   std::multimap<std::size_t, const Hit*> hits_;  // by exchange
+  // By the start of each kept request that may change a topic, the latest end of those so far.
+  std::map<std::uint64_t, std::uint64_t> topic_changes_;
+  std::set<std::string> sought_topics_;  // Raw steps have looked them up. They have Pulsar's full names.
   std::vector<Event> events_;
   std::list<Action> out_;
   TimeNs clock_ns_;  // The steps so far reach about this time of the recording.
   std::optional<std::list<Action>::iterator> last_cause_;
   TimeNs last_cause_end_ns_ = 0;
   AssignedIds ids_;
-  std::set<std::string> names_;
-  std::set<std::string> step_names_;
+  UniqueNames names_;
+  UniqueNames step_names_;
   std::map<std::size_t, std::string> clients_;  // by link
   std::set<std::size_t> noticed_;               // The Kafka links whose end a coordinator may notice.
   std::map<std::size_t, Started> started_;      // by exchange

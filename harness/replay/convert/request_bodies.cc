@@ -3,25 +3,18 @@
 #include <absl/strings/escaping.h>
 #include <absl/strings/match.h>
 
-#include "sim/formats/crc32c.h"
+#include "sim/cluster/json_bytes.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/formats/schema/schema_text.h"
-#include "sim/formats/text/utf8.h"
 
 namespace wt::harness::convert {
 namespace {
 
 constexpr std::size_t kLargestBatchInWords_bytes = std::size_t{64} << 20;
 
-// A scenario would take "${" for the start of a name.
-bool is_plain_text(const std::string& bytes) {
-  return is_utf8(bytes) && !absl::StrContains(bytes, "${");
-}
-
 void put_content(json::object& to, const std::string& name, std::span<const std::uint8_t> content) {
-  const std::string bytes(content.begin(), content.end());
-  const bool is_text = is_plain_text(bytes);
-  to[is_text ? name : name + "Base64"] = is_text ? bytes : absl::Base64Escape(bytes);
+  cluster::put_text_or_base64(to, name, cluster::BytesIn::raw_body,
+                              std::string(content.begin(), content.end()));
 }
 
 json::value record_in_words(const formats::RecordView& record, std::int64_t batch_timestamp) {
@@ -44,9 +37,7 @@ std::optional<json::object> batch_in_words(const Slice& bytes) {
   const auto batches = formats::split_batches(bytes).batches;
   if (batches.size() != 1 || batches.front().size() != bytes.size()) return std::nullopt;
   const auto header = formats::parse_batch_header(bytes.bytes());
-  constexpr std::size_t kUnchecked_bytes = 21;
-  if (!header.ok() || header->control() ||
-      header->crc != formats::crc32c(bytes.bytes().subspan(kUnchecked_bytes)))
+  if (!header.ok() || header->control() || header->crc != formats::compute_batch_crc(bytes.bytes()))
     return std::nullopt;
   const auto content = formats::BatchRecords::open(bytes, *header, kLargestBatchInWords_bytes);
   if (!content.ok()) return std::nullopt;

@@ -7,6 +7,7 @@
 #include "harness/replay/convert/names.h"
 #include "harness/replay/convert/schema_fit.h"
 #include "harness/replay/scenario/schema.h"
+#include "sim/cluster/json_bytes.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness::convert {
@@ -18,9 +19,7 @@ constexpr std::int64_t kRebalance_ms = 120'000;  // It outlasts the session of a
 constexpr std::int64_t kFinalState_ms = 10'000;
 
 void put_bytes(json::object& to, const std::string& name, const std::optional<std::string>& bytes) {
-  if (!bytes) return;
-  const bool is_text = is_utf8(*bytes);
-  to[is_text ? name : name + "_base64"] = is_text ? *bytes : absl::Base64Escape(*bytes);
+  if (bytes) cluster::put_text_or_base64(to, name, cluster::BytesIn::record, *bytes);
 }
 
 void put_place(json::object& to, const Place& place) {
@@ -28,12 +27,13 @@ void put_place(json::object& to, const Place& place) {
   if (place.second != 0) to["partition"] = place.second;
 }
 
-// A send would replace a `%` in plain text with a number.
+// A send would replace a `%` in plain text with a number, and "${name}" in a key with a saved value.
 void put_values(json::object& to, const Records& records, const std::optional<std::string>& key) {
   const auto is_plain = [](const Record& record) {
     return !record.value || (is_utf8(*record.value) && record.value->find('%') == std::string::npos);
   };
-  const bool encodes = !is_utf8(key.value_or("")) || !std::ranges::all_of(records, is_plain);
+  const bool encodes = !is_utf8(key.value_or("")) || key.value_or("").find("${") != std::string::npos ||
+                       !std::ranges::all_of(records, is_plain);
   const auto written = [encodes](const std::string& bytes) {
     return encodes ? absl::Base64Escape(bytes) : bytes;
   };
@@ -72,7 +72,7 @@ class StepWriter {
     for (const Action& action : transcript.actions) {
       if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit)
         places_[*action.client].insert(action.place);
-      if (text_at(action.call, "do") == "add_client") names_.insert(text_at(action.call, "name"));
+      if (text_at(action.call, "do") == "add_client") names_.reserve(text_at(action.call, "name"));
       if (text_at(action.call, "do") == "pulsar_admin_request") is_administered_ = true;
       if (action.kind == Action::Kind::send && action.records.size() > 1) batched_.insert(action.place.first);
     }
@@ -205,7 +205,7 @@ class StepWriter {
     } else if (std::ranges::any_of(transcript_.clients, is_namesake)) {
       stem += "-" + role;
     }
-    return unique_name(stem, names_);
+    return names_.take(stem);
   }
   // Starts or resumes the client, and begins the transaction of the action.
   Actor& actor_for(const Action& action) {
@@ -516,7 +516,7 @@ class StepWriter {
   std::map<std::size_t, std::set<Place>> places_;  // What each consumer ever reads or commits.
   std::map<std::pair<std::string, Place>, std::int64_t> committed_;
   std::set<const Action*> leading_offsets_;  // Records follow them in their transaction.
-  std::set<std::string> names_;
+  UniqueNames names_;
   std::set<std::string> rules_;
   std::map<Detail, std::string> unawaited_holds_;  // The names of their rules.
   std::map<std::size_t, std::string> held_steps_;  // By client.

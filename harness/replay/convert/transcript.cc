@@ -18,6 +18,7 @@
 #include "harness/replay/scenario/schema.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/subscriptions.h"
+#include "sim/config/catalog.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness::convert {
@@ -29,8 +30,7 @@ class DraftObserver final : public TraceObserver {
       : draft_(draft), http_clients_(http_clients), tap_(tap) {}
   void on_text(std::uint64_t /*hash*/, std::string_view text) override { last_text_ = text; }
   void on_record(const TraceRecord& record) override {
-    draft_.collect_responses(last_ns_);
-    last_ns_ = record.time_ns;
+    draft_.on_record(record.time_ns);
     http_clients_.on_record(record);
     if (tap_ != nullptr) tap_->on_record(record);
     if (record.label->hash == ("load.restored"_label).hash())
@@ -44,7 +44,6 @@ class DraftObserver final : public TraceObserver {
   Draft& draft_;
   HttpClients& http_clients_;
   WireTap* tap_;
-  TimeNs last_ns_ = 0;
   std::string last_text_;
 };
 
@@ -56,6 +55,19 @@ bool has_only_plain_listeners(const json::object& security_configs) {
     return (key == "listeners" || key == "advertised.listeners" || key == "listener.security.protocol.map") &&
            !absl::StrContains(value, "SSL") && !absl::StrContains(value, "SASL");
   });
+}
+
+// A scenario shortens some waits of groups, so it must name Kafka's defaults if the recording has had those.
+void put_group_configs(std::map<std::string, std::int64_t> recorded, const json::object& usual,
+                       json::object& configs) {
+  for (const auto& field : usual) {
+    const std::string key(cluster::key_of(field));
+    if (const config::Def* const def = config::find_coordinator_def(key))
+      recorded.try_emplace(key, def->default_number);
+  }
+  for (const auto& [key, value] : recorded) {
+    if (member(usual, key) != value) configs[key] = std::to_string(value);
+  }
 }
 
 // Only what differs from the defaults of a scenario is written.
@@ -80,9 +92,7 @@ void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
     } else if (name == "schema_compatibility_strategy") {
       configs["schemaCompatibilityStrategy"] = option.value();
     } else if (name == "group_configs") {
-      for (const auto& [key, value] : options.group_configs) {
-        if (member(usual.at(name), key) != value) configs[key] = std::to_string(value);
-      }
+      put_group_configs(options.group_configs, usual.at(name).as_object(), configs);
     } else if (scenario::message_type("Cluster")->FindFieldByName(name) != nullptr) {
       out.cluster[name] = option.value();
     } else if (row != cluster::option_rows().end()) {
@@ -221,7 +231,10 @@ ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const Journa
     if (tap) tap->on_call(request);
     draft.on_call(request);
   });
-  simulated.on_executed([&draft](std::string_view response) { draft.on_response(response); });
+  simulated.on_executed([&](std::string_view response) {
+    if (tap) tap->on_executed(response);
+    draft.on_response(response);
+  });
   ReplayOptions watching;
   watching.trace = &observer;
   watching.on_input = [&](const Entry& input) {

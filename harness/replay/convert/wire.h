@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/replay/convert/request_traits.h"
 #include "harness/replay/convert/transcript.h"
 
 namespace wt::harness::convert {
@@ -27,6 +28,7 @@ struct Link {
 struct Exchange {
   std::size_t link = 0;
   std::string api{};  // It is empty for a frame that a Pulsar broker has sent unasked.
+  Purpose purpose = Purpose::change;
   std::int16_t version = 0;
   json::object
       role{};  // The fields that address the leader or coordinator for which a Kafka request is meant.
@@ -37,8 +39,9 @@ struct Exchange {
   Moment asked{};
   Moment ended{};  // The response has come, or the client has stopped waiting for it.
   bool is_struck = false;
-  bool only_reads = false;
   bool is_plain_write = false;  // A simulated producer without transactions can stand in for it.
+
+  bool only_reads() const { return purpose == Purpose::lookup; }
 };
 
 struct Hit {
@@ -58,6 +61,7 @@ struct TopicId {
 struct Expiry {
   json::object call;
   Moment at;
+  std::string error{};
 };
 
 struct Wire {

@@ -1,9 +1,8 @@
 #include "harness/replay/convert/wire_tap.h"
 
-#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
+#include <utility>
 
 #include "sim/clients/raw_pulsar_client.h"
 #include "sim/cluster/pulsar_json.h"
@@ -18,27 +17,16 @@
 namespace wt::harness::convert {
 namespace {
 
-bool contains_any(const std::string& text, std::initializer_list<const char*> parts) {
-  return std::ranges::any_of(parts, [&text](const char* part) { return absl::StrContains(text, part); });
-}
-
-bool only_reads(const std::string& api) {
-  return api != "ListOffsets" &&
-         contains_any(api, {"ApiVersions", "Metadata", "FindCoordinator", "Describe", "List", "LOOKUP",
-                            "METADATA", "GET_SCHEMA", "TOPIC", "STATS", "TC_CLIENT"});
-}
-
-json::object role_of(const kafka::SeenRequest& seen, const std::string& api) {
-  const bool is_for_leader = api == "Produce" || api == "Fetch" || api == "ListOffsets" ||
-                             api == "DeleteRecords" || api == "OffsetForLeaderEpoch";
+json::object role_of(const kafka::SeenRequest& seen, RequestTraits::Addressee addressee) {
+  using Addressee = RequestTraits::Addressee;
+  const bool is_for_leader = addressee == Addressee::leader;
   if (is_for_leader && seen.partition >= 0 && !seen.topic.empty()) {
     json::object role{{"topic", seen.topic}};
     if (seen.partition != 0) role["partition"] = seen.partition;
     return role;
   }
-  if (is_for_leader || contains_any(api, {"FindCoordinator", "ShareFetch", "ShareAcknowledge", "Configs"}))
-    return {};
-  if (!seen.group.empty() && api != "AddOffsetsToTxn") return {{"group", seen.group}};
+  if (is_for_leader || addressee == Addressee::same_broker) return {};
+  if (!seen.group.empty() && addressee == Addressee::coordinator) return {{"group", seen.group}};
   if (!seen.transactional_id.empty()) return {{"transaction", seen.transactional_id}};
   return {};
 }
@@ -88,10 +76,9 @@ std::size_t WireTap::link_for(Connection& connection, const std::string& key, Li
 Exchange& WireTap::begin(Connection& connection, const std::string& id, Exchange exchange) {
   exchange.asked = moment();
   exchange.ended = moment();
-  exchange.only_reads = only_reads(exchange.api);
   arriving_ = wire_.exchanges.size();
   if (!id.empty()) connection.open[id] = *arriving_;
-  if (!exchange.only_reads && exchange.api != "Fetch" && exchange.api != "FLOW") {
+  if (!exchange.only_reads() && exchange.purpose != Purpose::fetch && exchange.purpose != Purpose::permits) {
     working_ = arriving_;
     passes_.clear();
     for (const auto& state : draft_.cluster().rules().all()) passes_[state.id] = state.passes;
@@ -121,8 +108,10 @@ void WireTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessag
   arriving_.reset();
   if (!draft_.is_real(seen.connection)) return working_.reset();
   const std::string api(kafka::find_api(seen.api_key)->name);
-  if (contains_any(api, {"Sasl", "Telemetry"})) return;
-  if (contains_any(api, {"Scram", "DelegationToken"})) {
+  const auto key = static_cast<KafkaApi>(seen.api_key);
+  const RequestTraits traits = traits_of(key);
+  if (traits.purpose == Purpose::session) return;
+  if (traits.purpose == Purpose::secret) {
     wire_.notes.insert(api + " requests are left out, because they hold secrets.");
     return;
   }
@@ -132,10 +121,14 @@ void WireTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessag
   const std::size_t link = link_for(connection, "", {.name = seen.client_id, .broker = seen.broker});
   const auto* const produce = body.get<kafka::ProduceRequest>();
   const bool has_response = produce == nullptr || produce->acks != 0;
-  Exchange& exchange =
-      begin(connection, has_response ? "request" : "",
-            {.link = link, .api = api, .version = seen.api_version, .role = role_of(seen, api)});
-  exchange.is_plain_write = seen.transactional_id.empty() && (produce != nullptr || api == "InitProducerId");
+  Exchange& exchange = begin(connection, has_response ? "request" : "",
+                             {.link = link,
+                              .api = api,
+                              .purpose = traits.purpose,
+                              .version = seen.api_version,
+                              .role = role_of(seen, traits.addressee)});
+  exchange.is_plain_write =
+      seen.transactional_id.empty() && (produce != nullptr || key == KafkaApi::InitProducerId);
   if (!has_response) exchange.response.emplace();
   if (const auto* const fetch = body.get<kafka::FetchRequest>()) {
     connection.fetches.take(*fetch);
@@ -144,7 +137,8 @@ void WireTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessag
   } else {
     exchange.body = readable_body(body.table(), body.object(), seen.api_version);
   }
-  if (api == "JoinGroup") wire_.links[link].session_timeout_ms = number_at(exchange.body, "sessionTimeoutMs");
+  if (key == KafkaApi::JoinGroup)
+    wire_.links[link].session_timeout_ms = number_at(exchange.body, "sessionTimeoutMs");
 }
 
 Exchange* WireTap::open_request(ConnectionId connection) {
@@ -205,16 +199,14 @@ void WireTap::on_input(const Entry& input) {
 // --- Pulsar ---
 
 void WireTap::on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
-  using pulsar::CommandType;
   pulsar_.on_command(subject, frame);
   arriving_.reset();
   if (!draft_.is_real(subject.connection)) return working_.reset();
   const pulsar::CommandFields& fields = subject.command;
   json::object body = cluster::frame_to_json(frame);
   const std::string api = text_at(body, "command");
-  if (api.empty() || fields.type == CommandType::connect || fields.type == CommandType::ping ||
-      fields.type == CommandType::pong || absl::StrContains(api, "AUTH"))
-    return;
+  const RequestTraits traits = traits_of(fields.type);
+  if (api.empty() || traits.purpose == Purpose::session) return;
   catch_up();
   body = without(std::move(body), "command");
   std::string key = link_key(fields);
@@ -222,7 +214,7 @@ void WireTap::on_command(const pulsar::CommandSubject& subject, const pulsar::Fr
   if (!key.empty()) {
     link.name = fields.consumer_id ? subject.subscription : "producer";
     link.topic = fields.topic;
-  } else if (absl::StrContains(api, "TXN")) {
+  } else if (traits.addressee == RequestTraits::Addressee::transaction_coordinator) {
     const auto coordinator = number_at<std::int32_t>(body, fields.txnid_most_bits ? "txnidMostBits" : "tcId");
     key = link.topic = controller::partition_name(controller::kPulsarCoordinatorTopic, coordinator);
     link.name = "transactions";
@@ -231,6 +223,7 @@ void WireTap::on_command(const pulsar::CommandSubject& subject, const pulsar::Fr
   begin(connection, fields.has_response() ? response_id(fields) : "",
         {.link = link_for(connection, key, std::move(link)),
          .api = api,
+         .purpose = traits.purpose,
          .body = std::move(body),
          .awaited = fields.has_response() ? "response" : ""});
 }
@@ -276,7 +269,13 @@ void WireTap::on_call(std::string_view request) {
   working_.reset();
   const StatusOr<json::object> call = cluster::parse_object(request);
   if (!call.ok() || text_at(*call, "do") != "expire_member") return;
-  if (!draft_.is_simulated(text_at(*call, "member"))) wire_.expiries.push_back({*call, moment()});
+  is_expiring_ = !draft_.is_simulated(text_at(*call, "member"));
+  if (is_expiring_) wire_.expiries.push_back({*call, moment()});
+}
+
+void WireTap::on_executed(std::string_view response) {
+  if (std::exchange(is_expiring_, false))
+    wire_.expiries.back().error = text_at(member(cluster::parse_answer(response), "error"), "code");
 }
 
 void WireTap::on_record(const TraceRecord& record) {

@@ -24,6 +24,7 @@ class WireTap final : public kafka::RequestWatcher, public pulsar::CommandWatche
   void on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& bytes) override;
   void on_input(const Entry& input);
   void on_call(std::string_view request);
+  void on_executed(std::string_view response);
   void on_record(const TraceRecord& record);
   void finish();
 
@@ -57,6 +58,7 @@ class WireTap final : public kafka::RequestWatcher, public pulsar::CommandWatche
   std::map<RuleId, std::uint64_t> passes_;  // Those of each rule before `working_`.
   controller::ImagePtr image_;
   std::set<Uuid> topic_ids_;
+  bool is_expiring_ = false;  // The command under way is the last of the wire's expiries.
 };
 
 }  // namespace wt::harness::convert

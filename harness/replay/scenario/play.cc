@@ -175,7 +175,7 @@ class Player {
       const auto state = cluster_.rules().state(static_cast<RuleId>(rule.number));
       return state && state->hits > 0;
     };
-    if (std::ranges::none_of(rules_, has_acted)) return;
+    if (!has_disrupting_rule_ || std::ranges::none_of(rules_, has_acted)) return;
     const auto is_judge = [](const Step& step) { return step.word() == "judge"; };
     const auto judge = std::find_if(scenario_.steps.begin() + position_, scenario_.steps.end(), is_judge);
     disrupted_end_ = judge - scenario_.steps.begin();
@@ -362,6 +362,7 @@ class Player {
       work.answer = std::move(answer);
     }
     if (step.background) {
+      unheard_.push_back(background_.size());
       background_.push_back(std::move(work));
     } else if (work.answer) {
       expect(step, line_, *work.answer);
@@ -380,6 +381,7 @@ class Player {
     const std::string& name = step.name.empty() ? place : step.name;
     const bool acts = !step.call.contains("action") || step.call.at("action") != "observe";
     rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail, step.may_disrupt});
+    has_disrupting_rule_ = has_disrupting_rule_ || step.may_disrupt;
     if (timeline_) timeline_->name_rule(rule.to_number<RuleId>(), name);
   }
 
@@ -402,11 +404,13 @@ class Player {
 
   // Takes what was answered in the background meanwhile. What the step itself expects must hold.
   void listen() {
-    for (Background& work : background_) {
+    for (const std::size_t index : unheard_) {
+      Background& work = background_[index];
       look_for_answer(work);
       if (work.answer && (work.step->expect || !work.step->save.empty()) && !std::exchange(work.judged, true))
         expect(*work.step, work.line, *work.answer);
     }
+    std::erase_if(unheard_, [this](std::size_t index) { return background_[index].answer.has_value(); });
   }
   // An answer that no step has looked at must be as if it had been waited for.
   void check_background() {
@@ -529,6 +533,8 @@ class Player {
   std::vector<Armed> rules_;
   std::vector<RuleId> holding_rules_;  // They hold an operation in one partition.
   std::vector<Background> background_;
+  std::vector<std::size_t> unheard_;  // places in `background_`
+  bool has_disrupting_rule_ = false;
 };
 
 }  // namespace

@@ -1,0 +1,49 @@
+"""A scenario that does not assert its recording's problem is not said to reproduce it."""
+import sys
+import unittest
+
+from test_convert import Conversions
+
+# The consumer has received one message, and has not acknowledged it.
+START = """
+import json, os, urllib.request as web
+def call(word, **fields):
+    web.urlopen(os.environ["WAVETANK_CONTROL"] + "/v1/commands/" + word, json.dumps(fields).encode()).close()
+    web.urlopen(os.environ["WAVETANK_CONTROL"] + "/v1/advance", b'{"ms":3000}').close()
+call("add_client", name="mail", pulsar_consumer={"topic": "orders", "subscription": "mail", "type": "Shared"})
+call("write_records", topic="orders", records=[{"value": "tea"}])
+call("poll", client="mail", count=1)
+"""
+CRASHES = 'call("crash_leader", topic="orders")\n' * 2
+
+
+class Verdicts(Conversions):
+    def verdict_of(self, script):
+        self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", "--", sys.executable, "-c", START + script)
+        self.assertIn("its redelivery count was 0", self.wavetank("inspect", "--story", "run.wtj").stderr)
+        return self.wavetank("convert", "run.wtj").stderr
+
+    def test_a_step_must_fail_without_the_crashes(self):
+        self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES))
+        self.assertIn("reproduces the recording.", self.verdict_of(CRASHES + 'call("poll", client="mail", count=1)'))
+
+    def test_an_unrelated_fault_is_not_needed(self):
+        self.assertIn("reproduces the recording.", self.verdict_of("""
+call("crash_controller")
+call("restart_controller")
+for _ in range(2):
+    call("pulsar_admin_request", method="PUT", path="/admin/v2/persistent/public/default/orders/unload")"""))
+
+    def test_counts_a_missing_sentence_about_records(self):
+        # A conversion leaves reset_connection out.
+        self.assertIn("only in part: it has the final state, but lacks 1 problem", self.verdict_of("""
+for _ in range(2):
+    call("negative_acknowledge", client="mail")
+    for one in json.load(web.urlopen(os.environ["WAVETANK_CONTROL"] + "/v1/connections"))["connections"]:
+        call("reset_connection", connection=one["connection"])
+    call("poll", client="mail", count=1)
+call("acknowledge", client="mail")"""))
+
+
+if __name__ == "__main__":
+    unittest.main()
