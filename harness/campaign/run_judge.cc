@@ -9,6 +9,7 @@
 #include "harness/check/history/history_losses.h"
 #include "harness/core/simulation/campaign_notes.h"
 #include "harness/core/timeline/text.h"
+#include "sim/clients/actor.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -30,7 +31,7 @@ RunJudge::RunJudge(wt::harness::Session& session, wt::clients::History& history,
       history_(history),
       witness_(witness),
       deletions_(cluster_, history, witness) {
-  session.simulated().on_execute([this](std::string_view) { witness_.look(); });
+  session.simulated().on_execute([this](std::string_view) { look(); });
   witness_.set_deletion_listener(
       [this](const wt::controller::TopicState& topic) { deletions_.check_topic(topic); });
 }
@@ -38,6 +39,16 @@ RunJudge::RunJudge(wt::harness::Session& session, wt::clients::History& history,
 RunJudge::~RunJudge() {
   session_.simulated().on_execute(nullptr);
   witness_.set_deletion_listener(nullptr);
+}
+
+// It runs before each command, so it sees a client before that can be removed.
+void RunJudge::look() {
+  witness_.look();
+  const auto& clients = session_.simulated().clients().all();
+  if (std::exchange(client_count_, clients.size()) >= clients.size() || has_raw_connection_) return;
+  has_raw_connection_ = std::ranges::any_of(clients, [](const auto& one) {
+    return one.second.actor != nullptr && one.second.actor->options().pulsar_connection;
+  });
 }
 
 scenario::Judgement RunJudge::read_and_judge() {
@@ -80,7 +91,13 @@ void RunJudge::finish_exactly_once(scenario::Judgement& judgement) {
 
 void RunJudge::judge(wt::harness::search::Played& played) {
   session_.simulated().on_execute(nullptr);
-  witness_.look();
+  look();
+  if (has_raw_connection_) {
+    played.failure = "pulsar_connection";
+    played.failure_text =
+        "The history checker cannot follow a 'pulsar_connection', so a campaign cannot have one.";
+    return;
+  }
   scenario::Judgement judgement = read_and_judge();
   if (wants_exactly_once_) finish_exactly_once(judgement);
   const auto fail = [&played](const std::string& check, const std::string& what) {

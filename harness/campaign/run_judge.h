@@ -30,6 +30,7 @@ class RunJudge {
   void judge(wt::harness::search::Played& played);
 
  private:
+  void look();
   wt::harness::scenario::Judgement read_and_judge();
   void finish_exactly_once(wt::harness::scenario::Judgement& judgement);
 
@@ -39,6 +40,8 @@ class RunJudge {
   wt::harness::check::Witness& witness_;
   wt::harness::scenario::DeletionWatch deletions_;
   bool wants_exactly_once_ = false;
+  std::size_t client_count_ = 0;
+  bool has_raw_connection_ = false;
 };
 
 }  // namespace sim

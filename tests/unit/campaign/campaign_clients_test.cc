@@ -195,3 +195,13 @@ TEST_CASE("Healing ends the wait for a request that a fault has dropped") {
       },
       {{"kafka.request.received", "drop_request", 1, "JoinGroup"}});
 }
+
+TEST_CASE("A campaign refuses a raw Pulsar connection, which its checker cannot follow") {
+  const bool is_removed = GENERATE(false, true);
+  const sim::Result result = run_clients([is_removed](sim::Run& run) {
+    run.cluster().execute(R"({"do":"add_client","name":"raw","pulsar_connection":{"broker":1}})");
+    if (is_removed) run.cluster().execute(R"({"do":"remove_client","client":"raw"})");
+  });
+  CHECK_FALSE(result.ok());
+  CHECK_THAT(wt::test::stringify(result), Catch::Contains("cannot follow a 'pulsar_connection'"));
+}
