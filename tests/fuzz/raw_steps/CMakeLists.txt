@@ -1,0 +1,1 @@
+wt_fuzz(raw_steps raw_steps_fuzz.cc DEPS tools)
