@@ -22,7 +22,7 @@ from functools import partial
 from pathlib import Path
 
 LIMIT = 15
-LIMITS = {"diagnose": 12, "convert": 12}
+LIMITS = {"diagnose": 12, "convert": 12, "convert_raw": 12}
 # The schema registry takes no more than this.
 MAX_VERSIONS = 5000
 MAX_CHAIN = 100
@@ -140,7 +140,7 @@ def batch_of(number: int) -> bytes:
     return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, crc32c(checked)) + checked
 
 
-def record_traffic(program: str, recording: str, records: int) -> None:
+def record_traffic(program: str, recording: str, records: int, *, looks_up_time: bool = False) -> None:
     """A client writes, reads and commits each record by itself, and retries every hundredth after an error."""
     orders = struct.pack(">i", 1) + text_field("orders") + struct.pack(">ii", 1, 0)
     produce = struct.pack(">hhi", -1, -1, 30_000) + orders + struct.pack(">i", len(batch_of(0)))
@@ -167,6 +167,8 @@ def record_traffic(program: str, recording: str, records: int) -> None:
                 ask(1, 4, fetch + struct.pack(">qi", position, 1 << 20))
                 position = offset + 1
                 ask(8, 2, commit + struct.pack(">qh", position, 0))
+            if looks_up_time:
+                ask(2, 1, struct.pack(">i", -1) + orders + struct.pack(">q", records // 2))  # ListOffsets
 
 
 def diagnose(program: str, folder: Path, size: int) -> Cost:
@@ -181,6 +183,15 @@ def convert(program: str, folder: Path, size: int) -> Cost:
     recording = str(folder / f"{size}.wtj")
     record_traffic(program, recording, size)
     return cost_of(program, "convert", recording)
+
+
+def convert_raw(program: str, folder: Path, size: int) -> Cost:
+    """Simulated producers write other timestamps, so one lookup by time turns every request into a raw step."""
+    recording, scenario = str(folder / f"{size}.wtj"), folder / f"{size}.textproto"
+    record_traffic(program, recording, size, looks_up_time=True)
+    cost = cost_of(program, "convert", recording, "-o", str(scenario))
+    assert scenario.read_text().count('api: "Produce"') >= size
+    return cost
 
 
 def judge(program: str, folder: Path, size: int) -> Cost:
@@ -238,7 +249,7 @@ def schema_chain(kind: str, program: str, _: Path, size: int) -> Cost:
 
 Measure = Callable[[str, Path, int], Cost]
 MEASURES: dict[str, Measure] = {each.__name__: each
-                                for each in (move_leaders, restart, report, diagnose, convert, judge)}
+                                for each in (move_leaders, restart, report, diagnose, convert, convert_raw, judge)}
 MEASURES |= {f"{each.__name__} {kind}": partial(each, kind)
              for each in (schema_versions, schema_chain) for kind in ("AVRO", "JSON", "PROTOBUF")}
 
