@@ -40,7 +40,12 @@ std::vector<CreateTopicsResponse::CreatableTopicConfigs> all_configs(
   const config::Resolver resolver =
       controller::broker_configs(image, controller::kNoBroker).with(config::Source::topic, result.configs);
   std::vector<CreateTopicsResponse::CreatableTopicConfigs> configs;
-  for (const config::Def* const def : config::defs_of(config::ResourceType::topic, release)) {
+  std::vector<const config::Def*> defs = config::defs_of(config::ResourceType::topic, release);
+  for (const config::Def* const def :
+       config::defs_of(config::ResourceType::topic, release, config::Listing::internal)) {
+    if (resolver.find(*def)) defs.push_back(def);
+  }
+  for (const config::Def* const def : defs) {
     const std::optional<config::Origin> origin = resolver.find(*def);
     auto& described = configs.emplace_back();
     described.name = std::string(def->name);

@@ -79,8 +79,10 @@ Task<ErrorCode> admit_offsets(RequestContext& context, const TxnOffsetCommitRequ
   co_return admission.partitions.front().code;
 }
 
-TxnOffsetCommitResponse answer_of(const TxnOffsetCommitRequest& asked, const OffsetCommitRequest& request,
-                                  const OffsetCommitResponse& committed, ErrorCode code, Version version) {
+TxnOffsetCommitResponse answer_of(RequestContext& context, const OffsetCommitRequest& request,
+                                  const OffsetCommitResponse& committed, ErrorCode code) {
+  const auto& asked = context.body<TxnOffsetCommitRequest>();
+  const Version version = context.version();
   TxnOffsetCommitResponse response;
   auto tried = request.topics.begin();
   auto done = committed.topics.begin();
@@ -88,14 +90,18 @@ TxnOffsetCommitResponse answer_of(const TxnOffsetCommitRequest& asked, const Off
     auto& answers = response.topics.emplace_back();
     answers.name = topic.name;
     answers.topic_id = topic.topic_id;
+    const bool by_id = version >= kFirstCommitById;
+    const bool has_tried_topic = tried != request.topics.end() &&
+                                 (by_id ? tried->topic_id == topic.topic_id : tried->name == topic.name);
+    const bool is_unknown_id = by_id && context.broker.image().topic(topic.topic_id) == nullptr;
     std::size_t next = 0;
     for (const auto& partition : topic.partitions) {
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = partition.partition_index;
-      const bool was_tried = tried != request.topics.end() && next < tried->partitions.size() &&
+      const bool was_tried = has_tried_topic && next < tried->partitions.size() &&
                              tried->partitions[next].partition_index == partition.partition_index;
       if (!was_tried) {
-        answer.error_code = ErrorCode::kUnknownTopicOrPartition;
+        answer.error_code = is_unknown_id ? ErrorCode::kUnknownTopicId : ErrorCode::kUnknownTopicOrPartition;
         continue;
       }
       answer.error_code = as_known_to_committer(code, version);
@@ -116,11 +122,10 @@ Task<Reply> handle_txn_offset_commit(RequestContext& context) {
   const OffsetCommitRequest request = offsets_of(context, asked);
   OffsetCommitResponse committed;
   const Version version = context.version();
-  if (request.topics.empty())
-    co_return answer_with(answer_of(asked, request, committed, ErrorCode::kNone, version));
+  if (request.topics.empty()) co_return answer_with(answer_of(context, request, committed, ErrorCode::kNone));
 
   if (request.group_id.empty())
-    co_return answer_with(answer_of(asked, request, committed, ErrorCode::kInvalidGroupId, version));
+    co_return answer_with(answer_of(context, request, committed, ErrorCode::kInvalidGroupId));
 
   GroupCall call = group_call(context, request.group_id);
   call.records_of = RecordsOf::caller;
@@ -141,7 +146,7 @@ Task<Reply> handle_txn_offset_commit(RequestContext& context) {
     code = answer.code;
     if (answer.ok()) committed = std::move(*answer.response.get<OffsetCommitResponse>());
   }
-  co_return answer_with(answer_of(asked, request, committed, code, version));
+  co_return answer_with(answer_of(context, request, committed, code));
 }
 
 }  // namespace wt::kafka
