@@ -46,11 +46,33 @@ TEST_CASE("exactly the Pulsar cases in which a client profits raise a warning", 
 }
 
 TEST_CASE("the Kafka cases in which a client profits raise a warning", "[conformance]") {
-  const auto expected = GENERATE(values<std::pair<std::string, std::string>>(
-      {{"txn-partition-without-leader", "leaderless_marker"}, {"oauth-times", "token_time"}}));
+  const auto expected = GENERATE(
+      values<std::pair<std::string, std::string>>({{"txn-partition-without-leader", "leaderless_marker"},
+                                                   {"oauth-times", "token_time"},
+                                                   {"restart-retries-crash", "retry_after_restart"},
+                                                   {"restart-retries-stop", "retry_after_restart"},
+                                                   {"restart-active-segment-crash", "retry_after_restart"},
+                                                   {"restart-active-segment-stop", ""},
+                                                   {"restart-closed-segment-crash", ""},
+                                                   {"fetch-segment-only-marker", "segment_end"},
+                                                   {"fetch-segment-end", ""}}));
   std::vector<Row> rows = load_rows(WT_SOURCE_DIR "/tests/conformance/kafka/rows").value();
   std::erase_if(rows, [&expected](const Row& row) { return row.name != expected.first; });
+  INFO(expected.first);
   CHECK(warned_differences(rows.at(0)) == expected.second);
+}
+
+TEST_CASE("the replicated log does not warn where it follows Kafka", "[conformance]") {
+  std::vector<Row> rows = load_rows(WT_SOURCE_DIR "/tests/conformance/kafka/rows").value();
+  std::erase_if(rows, [](const Row& row) {
+    return !row.name.starts_with("restart-") && !row.name.starts_with("fetch-segment-");
+  });
+  REQUIRE_FALSE(rows.empty());
+  for (Row& row : rows) {
+    row.cluster.replicated = true;
+    INFO(row.name);
+    CHECK(warned_differences(row).empty());
+  }
 }
 
 }  // namespace wt::conformance::difference_warnings_test
