@@ -32,3 +32,13 @@ wt_label(quick conformance.rows conformance.simulation conformance.pulsar_simula
 # Over sockets, the rows wait in real time.
 wt_label(merge conformance.sockets conformance.pulsar_sockets conformance.replicated)
 wt_label(sweeps conformance.random)
+
+add_executable(conformance_codec sequences/codec.cc)
+wt_precompile(conformance_codec cluster)
+target_link_libraries(conformance_codec PRIVATE wt_conformance)
+find_package(Python3 COMPONENTS Interpreter)
+if(Python3_FOUND)
+  add_test(NAME conformance.sequences COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/sequences/test_compare.py)
+  set_tests_properties(conformance.sequences PROPERTIES LABELS "conformance;merge;needs:conformance_codec" TIMEOUT 600
+                       ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR}")
+endif()
