@@ -9,7 +9,7 @@ namespace wt::harness {
 void ForgottenBatches::on_restart(const broker::Partition& replica, const broker::ProducerStates& forgotten) {
   forgotten.for_each([&](std::int64_t id, const broker::ProducerEntry&) {
     broker::ProducerStates& kept =
-        remembered(deleted_, {replica.identity().topic_id, replica.identity().index, id});
+        remembered(dropped_, {replica.identity().topic_id, replica.identity().index, id});
     kept = {};
     kept.borrow(forgotten, id);
   });
@@ -42,13 +42,17 @@ void ForgottenBatches::on_out_of_order(const broker::Partition& leader, const fo
 
 void ForgottenBatches::on_append(const broker::Partition& leader, const formats::Entry& entry,
                                  const broker::AdmissionOptions& sender) {
-  if ((refused_.empty() && deleted_.empty()) || entry.header.producer_id < 0 || entry.header.control) return;
+  if ((refused_.empty() && dropped_.empty()) || entry.header.producer_id < 0 || entry.header.control) return;
   const broker::PartitionIdentity& place = leader.identity();
-  if (const auto known = deleted_.find({place.topic_id, place.index, entry.header.producer_id});
-      known != deleted_.end()) {
+  if (const auto known = dropped_.find({place.topic_id, place.index, entry.header.producer_id});
+      known != dropped_.end()) {
     if (const auto original = known->second.check(entry.header).duplicate)
       note_duplicate(leader, entry.header, sender.client_id, original->base_offset,
-                     absl::StrCat("it retried a batch that was deleted meanwhile, and broker ", place.broker,
+                     absl::StrCat("it retried a batch ",
+                                  original->base_offset < leader.log_start_offset()
+                                      ? "that was deleted meanwhile"
+                                      : "whose timestamp is older than producer.id.expiration.ms",
+                                  ", and broker ", place.broker,
                                   " had forgotten the producer in its restart, as Kafka does"));
   }
   // A transactional producer aborts the first copy.
@@ -77,7 +81,7 @@ void ForgottenBatches::note_duplicate(const broker::Partition& leader, const for
 
 void ForgottenBatches::forget() {
   refused_.clear();
-  deleted_.clear();
+  dropped_.clear();
 }
 
 }  // namespace wt::harness

@@ -40,7 +40,7 @@ class ForgottenBatches final : public Observer {
   // id.
   std::map<std::tuple<Uuid, std::int32_t, std::string>, Refused> refused_;
   // By topic, partition and producer id.
-  std::map<std::tuple<Uuid, std::int32_t, std::int64_t>, broker::ProducerStates> deleted_;
+  std::map<std::tuple<Uuid, std::int32_t, std::int64_t>, broker::ProducerStates> dropped_;
 };
 
 }  // namespace wt::harness

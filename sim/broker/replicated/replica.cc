@@ -202,8 +202,13 @@ void Replica::recover() {
   reload();
   const ProducerSnapshot snapshot = partition_.snapshot_after(log_->reopen());
   if (snapshot.end == 0) return;
-  const ProducerStates forgotten = log_->take_producers_before(snapshot.begin);
+  ProducerStates forgotten = log_->take_producers_before(snapshot.begin);
   if (forgotten.size() > 0) reload();
+  const ProducerStates loaded = partition_.producers();
+  partition_.expire_producers(to_ms(process().now()));
+  loaded.for_each([&](std::int64_t id, const ProducerEntry&) {
+    if (partition_.producers().find(id) == nullptr) forgotten.borrow(loaded, id);
+  });
   partition_.set_snapshot(snapshot);
   if (Observer* const observer = process().kernel().observer()) observer->on_restart(partition_, forgotten);
 }

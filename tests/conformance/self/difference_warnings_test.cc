@@ -49,6 +49,7 @@ TEST_CASE("the Kafka cases in which a client profits raise a warning", "[conform
   const auto expected = GENERATE(
       values<std::pair<std::string, std::string>>({{"txn-partition-without-leader", "leaderless_marker"},
                                                    {"oauth-times", "token_time"},
+                                                   {"restart-expired-producer", "retry_after_restart"},
                                                    {"restart-retries-crash", "retry_after_restart"},
                                                    {"restart-retries-stop", "retry_after_restart"},
                                                    {"restart-active-segment-crash", "retry_after_restart"},
