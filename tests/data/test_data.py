@@ -320,6 +320,24 @@ class Data(Scratch):
         self.assert_refused(2, "would overwrite the recording", "report", file, "-o", link)
         self.assertEqual((file.read_text(), absent.exists()), (content, False))
 
+    def test_a_restart_forgets_earlier_batches_or_warns(self):
+        def produce(cluster, *sequences):
+            cluster.call("/v1/commands/add_client", {"name": "shop", "kafka_admin": {}})
+            return [json.dumps(cluster.call("/v1/commands/request", {
+                "client": "shop", "api": "Produce", "version": 9, "topic": "t",
+                "body": {"acks": -1, "timeoutMs": 9000, "topicData": [{"name": "t", "partitionData": [{"records": {
+                    "producerId": 7000, "producerEpoch": 0, "baseSequence": sequence, "values": ["a"]}}]}]}}))
+                for sequence in sequences]
+
+        for kind in ("shared", "replicated"):
+            flags = ("--data", self.folder / f"{kind}.jsonl", "--log-kind", kind, "--topic", "t")
+            with serve(*flags) as cluster:
+                produce(cluster, 0, 1)
+                self.assertEqual(cluster.stop(), 0)
+            with serve(*flags) as cluster:
+                self.assertEqual(["OUT_OF_ORDER" in one for one in produce(cluster, 1, 0)], [False, kind == "replicated"])
+                self.assertEqual("retry_after_restart" in json.dumps(cluster.call("/v1/warnings")), kind == "shared")
+
     def test_a_power_failure_spares_loaded_data_and_the_dump_tells_of_the_rest(self):
         file = self.folder / "data.jsonl"
         file.write_text('{"type":"record","topic":"t","value":"kept"}\n'

@@ -254,7 +254,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
     for_each_commit([this](OffsetLines lines) { return start_commit(lines); });
     if (cluster_.replication() != nullptr) steps_.add({}, [this] { return flush_logs(); });
     if (!restarts()) return;
-    steps_.add({}, [this] { return trace_restored_logs(); });
+    steps_.add({}, [this] { return mark_restored_logs(); });
     last_change_ = end_of_restart(contents_);
     steps_.add("the controller", [this] { return start_change(last_change_); });
     steps_.add("the leaders of the loaded partitions", [this] { return cluster_.settled(); });
@@ -269,11 +269,17 @@ class Loader : public std::enable_shared_from_this<Loader> {
   }
 
   // Clients that have stayed up may repeat what these logs end with.
-  bool trace_restored_logs() {
+  bool mark_restored_logs() {
     Kernel& kernel = cluster_.kernel();
     for (const auto& [name, log] : contents_.logs) {
       const auto partition = open_partition(cluster_, name.first, name.second);
       if (partition == nullptr || controller::is_internal_topic(name.first)) continue;
+      for (const std::int32_t id : cluster_.broker_ids()) {
+        const broker::Broker* const broker = cluster_.broker(id);
+        if (const auto replica =
+                broker == nullptr ? nullptr : broker->find(name.first, name.second).partition)
+          replica->set_snapshot({.end = partition->log_end_offset()});
+      }
       const std::uint64_t topic = kernel.trace().hash_of(name.first);
       kernel.record(0, "load.restored"_label, topic, static_cast<std::uint64_t>(name.second),
                     static_cast<std::uint64_t>(partition->log_end_offset()));

@@ -232,6 +232,12 @@ void explain_refusal(Process& process, const broker::Partition& log, const forma
     reason = absl::StrCat("producer ", batch.producer_id, " sent sequence ", batch.base_sequence,
                           ", but the partition expects ",
                           continues ? std::int64_t{known->batches.back().last_sequence} + 1 : 0);
+    if (continues && std::ranges::any_of(known->batches, [&batch](const broker::ProducerBatch& one) {
+          return one.first_sequence == batch.base_sequence &&
+                 one.last_offset - one.base_offset == batch.last_offset_delta;
+        }))
+      reason = absl::StrCat("producer ", batch.producer_id, " retried sequence ", batch.base_sequence,
+                            ", which the broker has forgotten in its restart");
   } else if (result.refusal == broker::Refusal::stale_producer_epoch && known != nullptr) {
     reason = absl::StrCat("producer ", batch.producer_id, " sent epoch ", batch.producer_epoch,
                           ", but the partition has seen epoch ", known->epoch);
