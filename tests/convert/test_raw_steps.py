@@ -81,6 +81,11 @@ class RawSteps(Conversions):
         self.assert_in_order(self.scenario_of("lookup_by_time reset expired_member"), 'member: "nobody"',
                              'error: "not_found"', 'member: "${zombie.member}"', "UNKNOWN_MEMBER_ID")
 
+    def test_keeps_the_retry_of_which_the_shared_log_has_warned(self):
+        self.scenario_of("spared_after_a_restart", "--brokers", "1")
+        played = self.wavetank("run", "out.textproto")
+        self.assertIn("A restarted broker has recognised the retry", played.stdout + played.stderr)
+
     def test_a_forgotten_batch_needs_its_restart(self):
         self.assert_in_order(self.scenario_of("retries_after_a_restart", "--log-kind", "replicated", "--brokers", "1"),
                              "drop_answer", "crash_broker", 'api: "Produce"', "OUT_OF_ORDER_SEQUENCE_NUMBER")

@@ -159,7 +159,7 @@ def share_group():
     packer.close()
 
 
-def retries_after_a_restart():
+def unanswered_before_a_restart():
     shop = Producer(settings(client_id="shop", enable_idempotence=True, reconnect_backoff_max_ms=200))
     shop.produce("orders", "0")
     assert shop.flush(60) == 0
@@ -171,6 +171,15 @@ def retries_after_a_restart():
     call("commands/crash_broker", broker=1)
     time.sleep(1)
     call("commands/restart_broker", broker=1)
+    return shop
+
+
+def spared_after_a_restart():
+    assert unanswered_before_a_restart().flush(60) == 0
+
+
+def retries_after_a_restart():
+    shop = unanswered_before_a_restart()
     with refusal((KafkaException, SystemError)):
         shop.flush(60)
         shop.produce("orders", "d")

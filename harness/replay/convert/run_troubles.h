@@ -29,6 +29,14 @@ class RunTroubles final : public TraceObserver {
   // Returns the troubles at the end, and those that each reset has met.
   std::vector<Trouble> finish() {
     if (!cluster_.kernel().finding()) collect();
+    // Where Wavetank was kinder than a real broker, that is the recorded problem.
+    for (const Warning& warning : cluster_.kernel().warnings().all()) {
+      if (warning.name.starts_with("difference."))
+        troubles_.push_back({.kind = Trouble::Kind::refused,
+                             .text = warning.message,
+                             .error = warning.name,
+                             .is_flow = true});
+    }
     return std::move(troubles_);
   }
 
