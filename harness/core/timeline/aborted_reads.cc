@@ -50,7 +50,9 @@ void AbortedReads::add_read(const std::string& group, const std::string& client,
   if (end <= lso) return;
   Undecided& undecided = remembered(logs_, {log.identity().topic_id, log.identity().index});
   if (undecided.readers.empty()) undecided.aborts = log.transactions().aborted_count();
-  Range& range = remembered(undecided.readers, who);
+  constexpr std::size_t kMostReaders = 64;
+  if (undecided.readers.size() == kMostReaders && !undecided.readers.contains(who)) return;
+  Range& range = undecided.readers[who];
   // After a jump, the records in between were not received.
   range = {from >= range.from && from <= range.end && range.end > 0 ? range.from : std::max(from, lso), end};
 }

@@ -28,9 +28,11 @@ void CommitHistory::see(std::int64_t stored) {
   CommitRequest commit = *std::exchange(requested_, std::nullopt);
   highest_ = std::max(highest_, stored);
   has_covered_all_ = has_covered_all_ || (commit.covers_all && stored > start_ && !commit.is_foreign);
+  if (!commit.is_foreign) members_offset_ = commit.is_of_member ? std::optional(stored) : std::nullopt;
   // Many clients commit the same offset at each interval.
   if (stored_ && stored_->offset == stored && first_ >= 0) return;
-  if (commit.names_last_record) ++at_last_record_;
+  // A consumer that takes one record at each start may always leave one behind.
+  if (commit.names_last_record && !commit.has_leader_epoch && stored != start_ + 1) ++at_last_record_;
   if (first_ < 0) {
     first_ = stored;
   } else {
@@ -50,13 +52,14 @@ void CommitHistory::note_seek(std::int64_t offset) {
 void CommitHistory::note_start(std::int64_t offset) {
   highest_ = std::min(highest_, offset);
   start_ = offset;
+  if (members_offset_) members_offset_ = std::max(*members_offset_, offset);
   first_ = -1;
   steps_ = 0;
 }
 
 // The wire does not show what an application has processed, so this weighs how it has committed so far.
 bool CommitHistory::is_one_too_low() const {
-  if (has_covered_all_) return false;
+  if (has_covered_all_ || stored_->is_foreign) return false;
   // An application that commits each record shows its habit with the first one.
   if (steps_ > 0 && first_ == start_ + 1) return false;
   if (steps_ > 0 && first_ == start_ && stored_->is_by_hand && !stored_->covers_all) return true;
@@ -79,7 +82,14 @@ std::optional<Lapse> CommitHistory::repeat_at(std::int64_t offset, TimeNs epoch_
 }
 
 std::optional<Lapse> CommitHistory::skip_at(std::int64_t offset, std::int64_t end, TimeNs epoch_ns) const {
-  if (!stored_ || stored_->offset != offset || offset <= end) return std::nullopt;
+  if (!stored_ || stored_->offset != offset) return std::nullopt;
+  // Members fetch ahead, so their commit says more about what they have processed.
+  if (stored_->is_foreign && members_offset_ && *members_offset_ < std::min(offset, end)) {
+    return Lapse{*members_offset_, offset, "reset",
+                 commit_text(*stored_, epoch_ns) + ", beyond what its members had committed",
+                 stored_->time_ns};
+  }
+  if (offset <= end) return std::nullopt;
   return Lapse{end, offset, stored_->is_foreign ? "reset" : "commit",
                commit_text(*stored_, epoch_ns) + ", beyond what the group had received", stored_->time_ns};
 }

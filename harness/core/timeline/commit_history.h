@@ -14,6 +14,9 @@ struct CommitRequest {
   std::int64_t offset = 0;
   std::string client;
   TimeNs time_ns = 0;
+  std::int64_t received_end = -1;  // how far the group had come
+  bool is_of_member = false;
+  bool has_leader_epoch = false;
   bool is_foreign = false;  // It comes from neither a member nor a reader, but from an administrator.
   // It lacks the leader epoch that its library adds to the positions that it commits by itself.
   bool is_by_hand = false;
@@ -31,6 +34,7 @@ class CommitHistory {
   // A consumer starts at that offset.
   void note_start(std::int64_t offset);
   bool has_any() const noexcept { return has_any_; }
+  const std::optional<CommitRequest>& latest() const noexcept { return stored_; }
 
   // These judge a consumer that resumes at the stored offset, after the group has received all before `end`.
   std::optional<Lapse> repeat_at(std::int64_t offset, TimeNs epoch_ns) const;
@@ -42,6 +46,7 @@ class CommitHistory {
   std::optional<CommitRequest> requested_;
   std::optional<CommitRequest> stored_;
   std::int64_t highest_ = -1;
+  std::optional<std::int64_t> members_offset_;  // how far the members have committed, if they do
   bool has_any_ = false;
   // The evidence on whether the application commits the next offset or that of its last record.
   std::int64_t start_ = -1;

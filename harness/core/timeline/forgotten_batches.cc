@@ -24,8 +24,15 @@ void ForgottenBatches::on_out_of_order(const broker::Partition& leader, const fo
   Refused& first = remembered(refused_, {place.topic_id, place.index, std::string(sender.client_id)});
   if (first.producer_id == batch.header.producer_id && first.producer_epoch == batch.header.producer_epoch)
     return;
-  first = {formats::retry_key(batch), original->base_offset, place.broker, batch.header.producer_id,
+  first = {{{formats::retry_key(batch), original->base_offset}},
+           place.broker,
+           batch.header.producer_id,
            batch.header.producer_epoch};
+  for (const broker::ProducerBatch& later : leader.producers().find(first.producer_id)->batches) {
+    if (later.base_offset <= original->base_offset) continue;
+    if (const auto entry = cached_entry(leader, later.base_offset, false))
+      first.offsets.emplace(formats::retry_key(*entry), entry->header.base_offset);
+  }
   notes_.add_certain(
       place.name(),
       {.kind = Trouble::Kind::refused,
@@ -58,13 +65,15 @@ void ForgottenBatches::on_append(const broker::Partition& leader, const formats:
   // A transactional producer aborts the first copy.
   if (entry.header.transactional) return;
   const auto first = refused_.find({place.topic_id, place.index, std::string(sender.client_id)});
-  if (first == refused_.end() || first->second.retry_key != formats::retry_key(entry) ||
-      first->second.offset >= entry.header.base_offset)
-    return;
-  note_duplicate(leader, entry.header, sender.client_id, first->second.offset,
+  if (first == refused_.end()) return;
+  const auto [original, others] = first->second.offsets.equal_range(formats::retry_key(entry));
+  if (original == others || original->second >= entry.header.base_offset) return;
+  note_duplicate(leader, entry.header, sender.client_id, original->second,
                  absl::StrCat("the restarted broker ", first->second.broker,
                               " refused its retry, so it sent the records again as a new batch, which "
                               "enable.idempotence does not prevent"));
+  first->second.offsets.erase(original);
+  if (first->second.offsets.empty()) refused_.erase(first);
 }
 
 void ForgottenBatches::note_duplicate(const broker::Partition& leader, const formats::EntryHeader& entry,

@@ -25,8 +25,7 @@ class ForgottenBatches final : public Observer {
 
  private:
   struct Refused {
-    std::uint64_t retry_key = 0;
-    std::int64_t offset = -1;
+    std::multimap<std::uint64_t, std::int64_t> offsets{};  // of that batch and the later ones, by retry_key()
     std::int32_t broker = -1;
     std::int64_t producer_id = -1;
     std::int16_t producer_epoch = -1;

@@ -75,18 +75,29 @@ void GroupFlows::add_lookup(const std::string& group, const std::string& client,
   flow.lookup = {commit, cluster_.kernel().now(), client};
   flow.commits.see(commit);
   if (commit >= 0) flow.expiry.reset();
+  const std::optional<CommitRequest>& latest = flow.commits.latest();
+  if (!latest || latest->offset <= commit || latest->time_ns > commits_lost_ns_ || flow.expiry) return;
+  flow.repeat = Lapse{std::max(commit, flow.first), std::min(latest->offset, flow.end), "lost_commit",
+                      absl::StrCat("its commit of offset ", latest->offset,
+                                   " was gone after __consumer_offsets lost records", at(commits_lost_ns_)),
+                      commits_lost_ns_};
 }
 
-void GroupFlows::add_outside(const FetchedPart& read, const broker::Partition& log) {
+std::int64_t GroupFlows::add_outside(const FetchedPart& read, const broker::Partition& log) {
   // A follower may only be behind its leader.
-  if (read.offset >= log.log_start_offset() && read.offset <= log.log_end_offset()) return;
+  if (read.offset >= log.log_start_offset() && read.offset <= log.log_end_offset()) return read.offset;
   Flow& flow = flow_of(read);
   follow_topic(flow, log);
   flow.outside = {read.offset, cluster_.kernel().now(), read.client};
   flow.connection = read.connection;
+  const std::optional<CommitRequest>& commit = flow.commits.latest();
+  const bool had_all = commit && commit->offset == read.offset && commit->covers_all;
+  return had_all ? std::max(read.offset, commit->received_end) : read.offset;
 }
 
 void GroupFlows::add_loss(const broker::replicated::Loss& loss) {
+  if (loss.topic == "__consumer_offsets" && loss.committed_end > loss.begin)
+    commits_lost_ns_ = cluster_.kernel().now();
   const std::uint64_t partition = subject_key(loss.topic, loss.partition);
   for (auto one = flows_.lower_bound({partition, 0}); one != flows_.end() && one->first.first == partition;
        ++one) {
@@ -126,10 +137,12 @@ void GroupFlows::add_commits(const kafka::RequestContext& request, const auto& c
       if (found == flows_.end()) continue;
       Flow& flow = found->second;
       CommitRequest asked{one.committed_offset, std::string(request.client_id), cluster_.kernel().now()};
-      asked.is_foreign = !is_transactional && commit.generation_id_or_member_epoch < 0 &&
+      asked.received_end = flow.end;
+      asked.is_of_member = commit.generation_id_or_member_epoch >= 0;
+      asked.has_leader_epoch = one.committed_leader_epoch >= 0;
+      asked.is_foreign = !is_transactional && !asked.is_of_member &&
                          (asked.client != flow.client || !cluster_.streams().exists(flow.connection));
-      asked.is_by_hand =
-          one.committed_leader_epoch < 0 && commits_leader_epochs(cluster_, request.connection);
+      asked.is_by_hand = !asked.has_leader_epoch && commits_leader_epochs(cluster_, request.connection);
       asked.covers_all = asked.offset >= flow.end;
       // The marker of a transaction may follow the last record.
       const bool is_near_end =
@@ -182,6 +195,23 @@ void GroupFlows::on_kafka_request(const kafka::RequestContext& request) {
       if (one.timestamp != kLatestTimestamp) continue;
       remembered(asked_for_end_ns_, {subject_key(topic.name, one.partition_index),
                                      hash_text(request.client_id)}) = cluster_.kernel().now();
+    }
+  }
+}
+
+// A replicated log can lose a commit before the next request would show that it was stored.
+void GroupFlows::on_kafka_response(const kafka::RequestContext& request, const kafka::Reply&) {
+  if (flows_.empty() || cluster_.replication() == nullptr) return;
+  const auto* const commit = request.request.body.get<kafka::OffsetCommitRequest>();
+  const auto shard = commit == nullptr ? nullptr : cluster::shard_with_group(cluster_, commit->group_id);
+  if (shard == nullptr) return;
+  for (const auto& topic : commit->topics) {
+    const std::string name = topic_name_in(request, topic);
+    for (const auto& one : topic.partitions) {
+      const auto flow = flows_.find({subject_key(name, one.partition_index), hash_text(commit->group_id)});
+      const kafka::CommittedOffset* const stored =
+          shard->offsets().find(commit->group_id, name, one.partition_index);
+      if (flow != flows_.end() && stored != nullptr) flow->second.commits.see(stored->offset);
     }
   }
 }
@@ -256,11 +286,17 @@ std::optional<Lapse> GroupFlows::start_without_commit(Flow& flow, const FetchedP
 }
 
 std::optional<Lapse> GroupFlows::resume_at_commit(Flow& flow, const FetchedPart& read,
-                                                  const broker::Partition& log,
                                                   UnnamedEnd unnamed_end) const {
   const TimeNs epoch_ns = cluster_.kernel().epoch();
-  if (read.offset > flow.end)
-    return flow.commits.skip_at(read.offset, std::max(flow.end, unnamed_end(log)), epoch_ns);
+  const std::optional<CommitRequest>& commit = flow.commits.latest();
+  if (!commit) return std::nullopt;
+  const std::int64_t end =
+      std::max({flow.end, unnamed_end(commit->client), unnamed_end(flow.client), unnamed_end(read.client)});
+  // A consumer without a membership commits like an administrator.
+  const bool is_own = unnamed_end(commit->client) >= read.offset;
+  if (std::optional<Lapse> skip = flow.commits.skip_at(read.offset, end, epoch_ns); skip && !is_own)
+    return skip;
+  if (read.offset > flow.end) return std::nullopt;
   if (std::optional<Lapse> repeat = flow.commits.repeat_at(read.offset, epoch_ns)) {
     repeat->from = std::max(repeat->from, flow.first);
     repeat->end = std::min(repeat->end, flow.end);
@@ -306,7 +342,7 @@ std::optional<Lapse> GroupFlows::judge_position(Flow& flow, const FetchedPart& r
   } else if (lookup && lookup->offset < 0) {
     skip = start_without_commit(flow, read, lookup->time_ns);
   } else if (lookup && flow.end >= 0) {
-    skip = resume_at_commit(flow, read, log, unnamed_end);
+    skip = resume_at_commit(flow, read, unnamed_end);
   } else if (flow.handover) {
     resume_at_own_position(flow, read);
   }

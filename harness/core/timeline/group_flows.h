@@ -36,14 +36,14 @@ struct FetchedPart {
 
 class GroupFlows final : public Observer {
  public:
-  // Says how far the readers have come whose group is not known.
-  using UnnamedEnd = absl::FunctionRef<std::int64_t(const broker::Partition&)>;
+  // Says how far the readers with that client id have come whose group is not known.
+  using UnnamedEnd = absl::FunctionRef<std::int64_t(const std::string&)>;
 
   GroupFlows(cluster::Cluster& cluster, EventList& events, const TroubleHistory& history);
 
   void add_read(const FetchedPart& read, UnnamedEnd unnamed_end);
-  // The Fetch got OFFSET_OUT_OF_RANGE.
-  void add_outside(const FetchedPart& read, const broker::Partition& log);
+  // The Fetch got OFFSET_OUT_OF_RANGE. Returns the first offset at which it can have missed a record.
+  std::int64_t add_outside(const FetchedPart& read, const broker::Partition& log);
   // An OffsetFetch has returned that offset, or -1. `partition` is a subject_key().
   void add_lookup(const std::string& group, const std::string& client, std::uint64_t partition,
                   std::int64_t commit);
@@ -54,6 +54,7 @@ class GroupFlows final : public Observer {
   void forget();
 
   void on_kafka_request(const kafka::RequestContext& request) override;
+  void on_kafka_response(const kafka::RequestContext& request, const kafka::Reply& reply) override;
   void on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
                         std::int64_t offset) override;
   void on_append(const broker::Partition& leader, const formats::Entry& entry,
@@ -98,8 +99,7 @@ class GroupFlows final : public Observer {
   std::optional<Lapse> go_on_after_outside(Flow& flow, const FetchedPart& read,
                                            const broker::Partition& log) const;
   std::optional<Lapse> start_without_commit(Flow& flow, const FetchedPart& read, TimeNs lookup_ns) const;
-  std::optional<Lapse> resume_at_commit(Flow& flow, const FetchedPart& read, const broker::Partition& log,
-                                        UnnamedEnd unnamed_end) const;
+  std::optional<Lapse> resume_at_commit(Flow& flow, const FetchedPart& read, UnnamedEnd unnamed_end) const;
   void resume_at_own_position(Flow& flow, const FetchedPart& read) const;
   void add_assignment(const std::string& group, std::string_view client);
   std::optional<Lapse> judge_position(Flow& flow, const FetchedPart& read, const broker::Partition& log,
@@ -118,6 +118,7 @@ class GroupFlows final : public Observer {
   // When a member last took an assignment, by the hashes of its group and its client id.
   std::map<Key, TimeNs> assigned_ns_;
   std::map<std::pair<Uuid, std::int32_t>, OldBatch> old_batches_;  // the latest of each partition
+  TimeNs commits_lost_ns_ = -1;  // when a coordinator's replicated log last lost committed records
   // The expiries of one group in one instant share an event.
   std::uint64_t expiry_event_ = 0;
   std::int64_t expired_offsets_ = 0;

@@ -55,16 +55,19 @@ void Readers::add_assignment(const TraceRecord& record) {
   if (membership) waiting_.assign(caller_.group, *membership, record.a);
 }
 
-// A reader whose group is unknown may be one of this group.
-std::int64_t Readers::fetched_offset(const std::string& group, const broker::Partition& log) const {
-  const std::uint64_t partition = subject_key(log.identity().topic, log.identity().index);
+std::int64_t Readers::furthest(std::uint64_t partition, absl::FunctionRef<bool(const Reader&)> counts) const {
   std::int64_t offset = -1;
   for (auto at = readers_.lower_bound({partition, 0}); at != readers_.end() && at->first.first == partition;
        ++at) {
-    const Reader& reader = at->second;
-    if (reader.name.group == group || reader.name.group.empty()) offset = std::max(offset, reader.next);
+    if (counts(at->second)) offset = std::max(offset, at->second.next);
   }
   return offset;
+}
+
+// A reader whose group is unknown may be one of this group.
+std::int64_t Readers::fetched_offset(const std::string& group, const broker::Partition& log) const {
+  return furthest(subject_key(log.identity().topic, log.identity().index),
+                  [&group](const Reader& one) { return one.name.group == group || one.name.group.empty(); });
 }
 
 void Readers::add_lookup(const TraceRecord& record) {
@@ -165,8 +168,10 @@ void Readers::add_read(const TraceRecord& record, const std::string& topic) {
   std::optional<std::int64_t> commit;
   Reader* const reader = reader_of(partition, offset, commit);
   if (reader == nullptr) return;
-  flows_.add_read(part_of(*reader, topic, record),
-                  [this](const broker::Partition& log) { return fetched_offset("", log); });
+  flows_.add_read(part_of(*reader, topic, record), [this, partition](const std::string& client) {
+    return furthest(partition,
+                    [&client](const Reader& one) { return one.name.group.empty() && one.client == client; });
+  });
   const bool has_jumped = reader->next != offset;
   if (has_jumped || reader->first < 0) reader->first = offset;
   reader->next = offset + low_of(record.b);
@@ -219,12 +224,12 @@ void Readers::add_outside(const TraceRecord& record, const std::string& topic) {
   const Reader* const reader = reader_of(partition, offset, commit);
   const broker::Partition* const log = leader_log(cluster_, topic, number);
   if (reader == nullptr || log == nullptr) return;
-  flows_.add_outside(part_of(*reader, topic, record), *log);
+  const std::int64_t unread = flows_.add_outside(part_of(*reader, topic, record), *log);
   const std::string who = consumer_text(reader->name.group, caller_.client);
   const std::string name = log->identity().name();
   // What a reset has deleted belonged to an earlier test, and a new reader at offset 0 only wants the start.
   const auto at_reset = ends_at_reset_.find(partition);
-  const std::int64_t from = std::max(offset, at_reset == ends_at_reset_.end() ? 0 : at_reset->second);
+  const std::int64_t from = std::max(unread, at_reset == ends_at_reset_.end() ? 0 : at_reset->second);
   const auto expired = history_.expired_before.find(partition);
   std::string text;
   if (offset > log->log_end_offset()) {

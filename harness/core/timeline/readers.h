@@ -90,6 +90,7 @@ class Readers {
     Isolation isolation = Isolation::read_uncommitted;
   };
 
+  std::int64_t furthest(std::uint64_t partition, absl::FunctionRef<bool(const Reader&)> counts) const;
   std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
   void examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,
                        Findings& found) const;

@@ -58,6 +58,8 @@ void Retries::remember(std::uint64_t partition, Send send) {
     const auto answered = std::ranges::find(sends, Response::sent, &Send::response);
     sends.erase(answered == sends.end() ? sends.begin() : answered);
   }
+  // Requests that never get a response must not keep their batches in memory.
+  if (sends.size() > broker::kKeptBatches) sends[sends.size() - broker::kKeptBatches - 1].first_record();
   sends.push_back(std::move(send));
 }
 

@@ -4,16 +4,17 @@
 #include <set>
 #include <tuple>
 #include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 
 namespace wt::harness {
 
 void WriteNotes::keep(std::deque<Kept>& notes, Kept kept) {
   constexpr std::size_t kMostNotes = 256;
   // A writer that keeps causing notes must not push out those about others, nor its own first one.
-  const auto is_alike = [&kept](const Kept& one) {
-    return one.note.kind == kept.note.kind && one.note.writer == kept.note.writer &&
-           one.partition == kept.partition;
-  };
+  const auto is_alike = [&kept](const Kept& one) { return one.is_like(kept); };
   if (notes.size() == kMostNotes) {
     if (std::ranges::any_of(notes, is_alike)) return;
     notes.pop_front();
@@ -63,14 +64,28 @@ void WriteNotes::on_stored(const broker::Partition& leader, std::int64_t offset,
   }
 }
 
+std::string WriteNotes::later_ones(const Kept& first) const {
+  constexpr std::size_t kMostOffsets = 8;
+  std::vector<std::int64_t> offsets;
+  for (const Kept& one : stored_) {
+    if (&one != &first && one.is_like(first) && one.place.offset >= 0) offsets.push_back(one.place.offset);
+  }
+  if (offsets.empty()) return "";
+  const bool is_cut = offsets.size() > kMostOffsets;
+  if (is_cut) offsets.resize(kMostOffsets);
+  return absl::StrCat(
+      offsets.size() == 1 ? " Another such retry is at offset " : " Further such retries are at the offsets ",
+      absl::StrJoin(offsets, ", "), is_cut ? " and later ones." : ".");
+}
+
 void WriteNotes::examine(Findings& found) const {
   std::set<std::tuple<Trouble::Kind, std::string, std::string>> named;
   const auto name = [&](const Kept& kept, ErrorWord error) {
     const Note& note = kept.note;
     if (!named.emplace(note.kind, note.writer, kept.partition).second) return;
     Trouble& trouble = found.affect(
-        note.kind, note.writer + "\n" + error.text, kept.partition, [&note] { return note.text; },
-        note.time_ns, error.text);
+        note.kind, note.writer + "\n" + error.text, kept.partition,
+        [&] { return note.text + later_ones(kept); }, note.time_ns, error.text);
     trouble.is_flow = error.is_flow;
   };
   const controller::ImagePtr image = cluster_.image();

@@ -62,9 +62,15 @@ class WriteNotes final : public Observer {
     Note note;
     std::string partition;
     Placement place{};  // It is empty for a note that was certain from the start.
+
+    bool is_like(const Kept& other) const {
+      return note.kind == other.note.kind && note.writer == other.note.writer && partition == other.partition;
+    }
   };
 
   static void keep(std::deque<Kept>& notes, Kept kept);
+  // Returns a sentence about the other notes that are like this one, or nothing.
+  std::string later_ones(const Kept& first) const;
 
   cluster::Cluster& cluster_;
   std::deque<Kept> stored_;

@@ -47,6 +47,8 @@ TEST_CASE("a refused retry and the duplicate that follows it are blamed on the r
   rig.produce(0, 1);
   CHECK_THAT(rig.flows(),
              Catch::Contains("duplicate in bills-0, at the offsets 0 and 2: the restarted broker 1"));
+  rig.produce(1, 1);
+  CHECK_THAT(rig.flows(), Catch::EndsWith("Another such retry is at offset 3."));
   CHECK_FALSE(rig.is_warned());
 }
 

@@ -225,6 +225,59 @@ TEST_CASE("an administrator's reset of a group is named") {
           Contains(": the client admin reset the group to offset "));
 }
 
+TEST_CASE("a reset is named although the group has fetched ahead, or another client has read on") {
+  GroupRig rig;
+  const int fetched = GENERATE(2, 6);
+  rig.write(fetched);
+  rig.start();
+  rig.poll(2);
+  rig.commit();
+  rig.stop();
+  rig.write(6 - fetched);
+  rig.run("add_client", R"("name":"viewer","kafka_consumer":{})");
+  rig.run("poll", R"("client":"viewer","topic":"orders")");
+  rig.set_offset(5);
+  rig.start();
+  rig.poll();
+  CHECK_THAT(rig.flows(),
+             StartsWith("flow.skipped.reset: The group g has skipped offsets 2 to 4 of orders-0") &&
+                 !Contains("again"));
+}
+
+TEST_CASE("a deleted marker is no missed record") {
+  GroupRig rig;
+  rig.begin();
+  rig.run("commit_transaction", R"("client":"old")");
+  rig.has_producer = true;
+  rig.start();
+  rig.poll();
+  rig.commit_in_transaction(1);
+  const int unread = GENERATE(0, 1);
+  rig.write(unread);
+  rig.run("delete_records", absl::StrCat(R"("client":"admin","topic":"orders","offset":)", 2 + unread));
+  rig.restart();
+  CHECK(Contains("has missed").match(rig.at_the_end()) == (unread == 1));
+  CHECK_THAT(rig.at_the_end(), !Contains("offsets 1"));
+}
+
+TEST_CASE("a group is told what it repeats after a power failure has taken its commit") {
+  GroupRig rig(true);
+  rig.read_and_commit(2);
+  rig.write(2);
+  rig.pass(40);
+  rig.poll();
+  rig.commit();
+  rig.run("remove_client", R"("client":"c")");
+  for (const char* const command : {"power_off", "restart_broker"}) {
+    for (const int broker : {1, 2, 3}) rig.attempt(command, absl::StrCat(R"("broker":)", broker));
+  }
+  rig.pass(90);
+  rig.start();
+  rig.poll();
+  CHECK_THAT(rig.flows(), StartsWith("flow.repeated.lost_commit: The group g has received offsets 2 to 3 of "
+                                     "orders-0 again: its commit of offset 4 was gone"));
+}
+
 TEST_CASE("what a healthy group repeats or leaves out is not named") {
   GroupRig rig(GENERATE(false, true));
   rig.write(3);
@@ -235,6 +288,15 @@ TEST_CASE("what a healthy group repeats or leaves out is not named") {
   SECTION("the last record is not processed") {
     rig.poll(2);
     rig.commit();
+  }
+  SECTION("each start leaves the last record behind") {
+    for (int round = 0; round < 3; ++round) {
+      rig.poll(2);
+      rig.commit();
+      rig.stop();
+      rig.write(2);
+      rig.start();
+    }
   }
   SECTION("the application commits the next offset after each record") {
     rig.poll();
