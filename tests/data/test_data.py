@@ -335,7 +335,8 @@ class Data(Scratch):
                 produce(cluster, 0, 1)
                 self.assertEqual(cluster.stop(), 0)
             with serve(*flags) as cluster:
-                self.assertEqual(["OUT_OF_ORDER" in one for one in produce(cluster, 1, 0)], [False, kind == "replicated"])
+                refused = ["OUT_OF_ORDER" in one for one in produce(cluster, 1, 0)]
+                self.assertEqual(refused, [False, kind == "replicated"])
                 self.assertEqual("retry_after_restart" in json.dumps(cluster.call("/v1/warnings")), kind == "shared")
 
     def test_a_power_failure_spares_loaded_data_and_the_dump_tells_of_the_rest(self):
