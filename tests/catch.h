@@ -6,12 +6,14 @@
 #if __has_include(<catch2/catch_version_macros.hpp>)
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators_all.hpp>
+#include <catch2/interfaces/catch_interfaces_capture.hpp>
 #include <catch2/matchers/catch_matchers_string.hpp>
 #include <catch2/matchers/catch_matchers_vector.hpp>
 
 // The matchers under their names of version 2.
 namespace Catch {
 using Matchers::EndsWith;
+using Matchers::Matches;
 using Matchers::StartsWith;
 using Matchers::VectorContains;
 inline auto Contains(const std::string& part) {

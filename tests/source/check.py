@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from rules import configs, coroutines, cpp_text, determinism, files, layers, systems, unused  # noqa: E402
+from rules import catch_names, configs, coroutines, cpp_text, determinism, files, layers, systems, unused  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BINARY = (".bin", ".png", ".ico", ".gz", ".xz", ".pem", ".der", ".p12", ".jks")
@@ -40,7 +40,7 @@ def check_source(source):
     """Findings of one file as (line, rule, message); its path is relative to the root and picks the rules."""
     findings = list(files.check(source))
     if source.is_cpp:
-        for rule_set in (layers, systems, determinism, coroutines):
+        for rule_set in (layers, systems, determinism, coroutines, catch_names):
             findings += rule_set.check(source)
     return sorted(f for f in findings if not source.excused(f[0], f[1]))
 

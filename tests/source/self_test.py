@@ -45,6 +45,8 @@ ROWS = [
     ("harness/host/system/a.cc", "systems", 1, '#include "harness/host/system/linux/b.h"\n', "#include <unistd.h>\n"),
     ("harness/search/a.cc", "systems", 1, "#include <unistd.h>\n", "#include <absl/strings/match.h>\n"),
     ("harness/host/gateway/a.cc", "systems", 1, "#if defined(__clang__) && _WIN32\n", "#if defined(__clang__)\n"),
+    # what Catch2 3 lacks
+    ("tests/unit/kernel/a.cc", "catch", 1, "using Catch::Equals;\n", "using Catch::Contains;\n"),
     # determinism
     ("sim/a/a.cc", "clock", 1, "auto t = std::chrono::steady_clock::now();\n", "auto t = kernel.now_ns(); // steady_clock\n"),
     ("sim/a/a.cc", "clock", 1, "auto t = time(nullptr);\n", "auto t = entry.time(); process.time();\n"),
