@@ -39,8 +39,10 @@ def listed_files(root):
 def check_source(source):
     """Findings of one file as (line, rule, message); its path is relative to the root and picks the rules."""
     findings = list(files.check(source))
+    if source.is_cpp or source.is_c:
+        findings += layers.check(source)
     if source.is_cpp:
-        for rule_set in (layers, systems, determinism, coroutines, catch_names):
+        for rule_set in (systems, determinism, coroutines, catch_names):
             findings += rule_set.check(source)
     return sorted(f for f in findings if not source.excused(f[0], f[1]))
 

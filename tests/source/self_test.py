@@ -24,7 +24,12 @@ ROWS = [
     ("harness/core/runner/a.cc", "layers", 1, '#include "harness/host/system/b.h"\n', '#include "harness/core/control/b.h"\n'),
     ("harness/core/journal/a.cc", "layers", 1, '#include "harness/cli/b.h"\n', '#include "harness/core/journal/b.h"\n'),
     ("harness/core/control/a.cc", "layers", 1, '#include "wavetank/cluster.h"\n', '#include "sim/cluster/b.h"\n'),
-    ("harness/novel/a.cc", "layers", 1, '#include "sim/kernel/b.h"\n', "#include <vector>\n"),
+    ("harness/host/session/a.cc", "layers", 1, '#include "wavetank/campaign.h"\n', '#include "sim/cluster/b.h"\n'),
+    ("harness/process/shim/a.c", "layers", 1, '#include "harness/search/b.h"\n', '#include "harness/process/shim/b.h"\n'),
+    ("harness/process/shim/x/a.c", "layers", 1, '#include "../../supervisor/b.h"\n', '#include "../b.h"\n'),
+    ("harness/novel/a.cc", "layers", 1, "#include <vector>\n", "// layers-ok: It has no place yet.\n"),
+    ("harness/a.cc", "layers", 1, "#include <vector>\n", "// layers-ok: It has no place yet.\n"),
+    ("harness/cli/a.cc", "layers", 1, '#include "harness/b.h"\n', '#include "harness/search/b.h"\n'),
     ("harness/cli/a.cc", "layers", 1, '#include "harness/novel/b.h"\n', '#include "wavetank/cluster.h"\n'),
     # what a host without threads and sockets lacks
     ("harness/core/runner/a.cc", "portable", 1, "#include <thread>\n", "#include <atomic>\n"),

@@ -43,7 +43,7 @@ class Source:
         for line in self.lines:
             self._starts.append(self._starts[-1] + len(line) + 1)
         self.includes = []
-        if self.is_cpp:
+        if self.is_cpp or self.is_c:
             for match in _INCLUDE.finditer(text):
                 hash_at = match.start() + match.group(0).index("#")
                 if self.code[hash_at] == "#":  # not inside a comment

@@ -1,4 +1,5 @@
 """Who may include whom: layers downwards only, a core that any host can run, public headers stand alone."""
+import posixpath
 import re
 
 # A folder of sim/ may include folders of a smaller rank, and itself.
@@ -31,6 +32,7 @@ GROUPS = {
 }
 HARNESS = [f"{group}/{folder}".rstrip("/") for group, folders in GROUPS.items() for folder in folders]
 HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
+BELOW_THE_API = HARNESS[:HARNESS.index("embed/api")]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
 ONLY = {"embed/http": set(HARNESS[:HARNESS.index("check") + 1]),
         "check/history": set(), "check/traffic": {"core/journal", "core/simulation"},
@@ -70,7 +72,7 @@ def _layer(path):
     parts = path.split("/")
     if parts[0] == "sim" and len(parts) > 2:
         return "sim", parts[1]
-    if parts[0] == "harness" and len(parts) > 2:
+    if parts[0] == "harness":
         return "harness", "/".join(parts[1:-1][:2])
     if parts[0] == "include":
         return "include", ""
@@ -96,15 +98,18 @@ def _check_sim(folder, name):
     return f"sim/{folder} lies below sim/{target[1]}; turn the dependency round or move the shared part down"
 
 
+def _without_place(folder):
+    return f"harness/{folder} has no place among the layers; give it one in tests/source/rules/layers.py"
+
+
 def _check_harness(folder, name):
     target = _layer(name)
-    if folder in HARNESS_CORE and name.startswith(("wavetank/", "include/")):
-        return "the session core does not know the public API; translate in harness/embed/api"
+    if folder in BELOW_THE_API and name.startswith(("wavetank/", "include/")):
+        return f"harness/{folder} does not know the public API; translate in harness/embed/api"
     if target is None or target[0] == "include":
         return None
-    unknown = [one for one in (folder, target[1] if target[0] == "harness" else folder) if one not in HARNESS]
-    if unknown:
-        return f"harness/{unknown[0]} has no place among the layers; give it one in tests/source/rules/layers.py"
+    if target[0] == "harness" and target[1] not in HARNESS:
+        return _without_place(target[1])
     if target[0] == "harness" and (folder == RDKAFKA) != (target[1] == RDKAFKA) and name != RDKAFKA_PORT:
         return f"harness/frozen/rdkafka is a library of its own; it and the rest of harness/ share only {RDKAFKA_PORT}"
     if target[0] == "harness" and folder in ONLY and target[1] not in ONLY[folder] | {folder}:
@@ -136,7 +141,12 @@ def check(source):
     layer = _layer(source.path)
     if layer is None:
         return
+    if layer[0] == "harness" and layer[1] not in HARNESS:
+        yield 1, "layers", _without_place(layer[1])
+        return
     for line, quote, name in source.includes:
+        if source.is_c and name.startswith("../"):  # The shim names its own headers from where it stands.
+            name = posixpath.normpath(posixpath.join(posixpath.dirname(source.path), name))
         message = None
         if layer[0] == "include":
             message = _check_public(source.path, quote, name)
