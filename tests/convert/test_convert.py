@@ -424,9 +424,10 @@ class Services(Conversions):
         self.assert_in_order(self.convert("run.wtj"), "append.head.before", '"tea"', "move_leader", '"jam"',
                              "release_rule")
 
-    def test_says_that_a_fault_is_dropped(self):
+    def test_keeps_the_fault_of_a_send_without_acks(self):
         self.record_trouble("stale_leader", "append.head.before", "acks", "0")
-        self.assertIn("lacks 1 fault that fired", self.wavetank("convert", "run.wtj", code=3).stderr)
+        self.assert_in_order(self.convert("run.wtj"), "append.head.before", 'api: "Produce"', '"tea"', "move_leader",
+                             "release_rule")
 
     def test_shrinks_while_a_check_of_the_history_fails(self):
         recording = STORED / "a43c02b3/recordings/replicated_unclean_quorum.wtj"
