@@ -155,9 +155,10 @@ void plan_held_input(Player& player, const Settings& settings, VirtualBaseline& 
                      (has_copies ? ". Runs end with copies of the input, whose results are not compared."
                                  : ". No run tests the recovery.");
   if (baseline.held)
-    line = "recovery  Runs hold back " +
-           counted(static_cast<std::int64_t>(baseline.held->records), "record") +
-           " until the fault is over." + (has_copies ? " Those that need all records end with copies." : "");
+    line =
+        "recovery  Runs hold back " + counted(static_cast<std::int64_t>(baseline.held->records), "record") +
+        " until the fault is over." +
+        (has_copies ? " If a fault needs all records, its run ends with copies of the input instead." : "");
   baseline.state.summary.roles.push_back(std::move(line));
 }
 

@@ -12,9 +12,11 @@
 #include <cstddef>
 #include <string>
 
+#include "harness/host/system/kept_recordings.h"
+
 namespace wt::harness::search {
 
-inline const std::string kTestFolder = "/wavetank/.search";
+inline const std::string kTestFolder = kTestSearchFolder;
 
 // A stretch of a cluster's life in which a rule counts its passes. A reset removes all rules, so it begins
 // the next one.

@@ -7,6 +7,8 @@
 #include <array>
 #include <utility>
 
+#include "harness/test_command/frameworks/test_counts.h"
+
 namespace wt::harness::launch {
 namespace {
 
@@ -51,13 +53,15 @@ void RunnerSummary::add(std::int64_t more_passed, std::int64_t more_skipped) {
 void RunnerSummary::read_go_line(const std::string& line) {
   static const RE2 kResult(R"(^ *--- (PASS|SKIP): (\S+))");
   if (std::string result, name; RE2::PartialMatch(line, kResult, &result, &name)) {
-    if (name.starts_with(passed_go_test_ + "/")) add(-1, 0);
-    result == "PASS" ? add(1, 0) : add(0, 1);
+    const int more = (result == "PASS" ? 1 : 0) - (name.starts_with(passed_go_test_ + "/") ? 1 : 0);
+    add(more, result == "PASS" ? 0 : 1);
+    passed_in_go_program_ += more;
     passed_go_test_ = result == "PASS" ? name : "";
   }
   if (line.starts_with("ok  \t"))
     go_packages = go_packages.value_or(0) + (absl::StrContains(line, "[no tests to run]") ? 0 : 1);
-  if (line == "testing: warning: no tests to run") add(0, 0);
+  if (line == kGoHasNoTests) add(-passed_in_go_program_, 0);
+  if (line == kGoHasNoTests || line == "PASS" || line == "FAIL") passed_in_go_program_ = 0;
 }
 
 // The tests that "ran" include the skipped ones, but no class or module whose set-up has skipped.

@@ -22,6 +22,7 @@ struct RunnerSummary {
   void read_unittest_line(const std::string& line);
 
   std::string passed_go_test_;
+  std::int64_t passed_in_go_program_ = 0;
   std::int64_t unittest_marks_ = 0;
   std::int64_t skipped_classes_ = 0;
 };

@@ -18,7 +18,7 @@ void SweepTally::warn_once(const std::string& warning) {
 }
 
 void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
-                          std::optional<Tests> reported) {
+                          std::optional<TestCounts> reported) {
   constexpr std::string_view kWarning = "wavetank: warning: ";  // Fixtures only print theirs.
   RunnerSummary runner;
   std::ifstream output(output_file);

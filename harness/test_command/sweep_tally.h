@@ -6,19 +6,17 @@
 #include <set>
 #include <string>
 
+#include "harness/test_command/frameworks/test_counts.h"
 #include "harness/test_command/run_facts.h"
 
 namespace wt::harness::launch {
 
 class SweepTally {
  public:
-  struct Tests {
-    std::int64_t passed = 0;
-    std::int64_t skipped = 0;
-  };
   // Takes the file with the seed's output, which has the counts unless a framework has `reported` them. It
   // prints the warnings that are new.
-  void add_pass(const RunFacts& facts, const std::string& output_file, std::optional<Tests> reported = {});
+  void add_pass(const RunFacts& facts, const std::string& output_file,
+                std::optional<TestCounts> reported = {});
   void warn_once(const std::string& warning);
   void print_summary(const std::string& delays) const;
   const RealFiles& real_files() const { return sum_.real_files; }

@@ -52,6 +52,21 @@ process::Postgres postgres_of(const TestRun& run) {
   }
 }
 
+// The user's own URLs keep their values, and may then lead past the server.
+void warn_of_other_databases(const TestRun& run) {
+  const process::Variables server = postgres_of(run).client_variables();
+  for (const char* name : {"DATABASE_URL", "SPRING_DATASOURCE_URL"}) {
+    const std::optional<process::Variables> parts = parse_postgres_url(environment_variable(name));
+    const auto differs = [&server](const auto& part) {
+      return part.first != "PGPASSWORD" && server.at(part.first) != part.second;
+    };
+    if (!parts || std::ranges::any_of(*parts, differs))
+      tell_user(absl::StrCat("warning: Your ", name,
+                             " keeps its value, which has another host, port, user or "
+                             "database than the server of --postgres. Unset it to use that server."));
+  }
+}
+
 struct PeerProcess {
   std::string name;
   std::vector<std::string> command;
@@ -137,6 +152,7 @@ std::optional<process::Variables> parse_postgres_url(const std::string& url) {
 
 // initdb runs in a simulation too, so its result repeats, and root can run it. Its files precede the runs.
 int prepare_database(const TestRun& run) {
+  warn_of_other_databases(run);
   TestRun own;
   own.command = postgres_of(run).offline_preparation();
   own.date_ns = std::max(run.date_ns - 10 * kMinute_ns, kSecond_ns);

@@ -132,3 +132,19 @@ JAVA = {name: text for name, text in projects.JAVA.items() if "/" not in name} |
   }
   @Test void broken() { assertFalse(ask()); }
 }"""}
+
+SUBTESTS = {"go.mod": "module shop\n", "shop_test.go": ASK_IN_GO + """
+func TestShop(t *testing.T) {
+  ask()
+  t.Run("tea", func(*testing.T) { time.Sleep(time.Second) })
+  t.Run("stored", func(t *testing.T) {
+    for _, name := range []string{"jam", "milk"} { t.Run(name, (*testing.T).SkipNow) }
+  })
+}
+""", "shop.test.js": ASK_IN_NODE + """
+test('shop', async t => {
+  await ask();
+  await t.test('tea', () => {});
+  await t.test('stored', async t => { for (const name of ['jam', 'milk']) await t.test(name, t => t.skip()); });
+});
+"""}

@@ -7,6 +7,7 @@ import sys
 import textwrap
 import unittest
 
+import endings
 import impatient
 from inside import DATE, HERE, PROGRAM, Inside, python, python_with_pytest
 
@@ -97,7 +98,7 @@ class Pauses(Delays):
         self.inside(self.script(code), "--seeds=8")
         for options in ([], ["--log-kind=replicated"]):
             words = self.sweep(self.script(code, *options), code=1)
-            self.assertRegex(words, r"learn of CreateTopics #1 \d+ ms after its response.*Failing: .*Passing: ")
+            self.assertRegex(words, r"learn of CreateTopics #1 only \d+ ms after its response.*Failing: .*Passing: ")
         recording = re.search(r"wavetank report (\S+)", words)[1]
         self.outside(PROGRAM, "replay", recording)
         converted = self.outside(PROGRAM, "convert", recording, code=None)
@@ -113,6 +114,7 @@ class Pauses(Delays):
         for options in (["--seeds=2"], []):
             done = self.inside([*command, first], "--max-delay=1s", "--seed=3", *options, code=1)
             self.assertIn("fails without any pause", done.stdout)
+            self.assertNotIn("broken", done.stdout)
 
     def test_test_with_a_drawn_name_is_named(self):
         self.sweep(python("import os; os.access('/proc/wavetank/start/' + os.urandom(4).hex(), 0)"), code=0, seeds=2)
@@ -125,9 +127,23 @@ class Pauses(Delays):
         self.assertIn("fails if", self.sweep(self.script("assert took_ms() < 300", "--clock=frozen"), code=1))
 
     def test_failure_without_a_pause_says_so(self):
-        self.assertIn("fails without any pause, on an idle machine", self.sweep(self.script("ask(); assert 0"), code=1))
+        self.assertIn("fails without any pause, on an idle machine. It has passed in no run",
+                      self.sweep(self.script("ask(); assert 0"), code=1))
         self.assertRegex(self.sweep(self.script("assert min(took_ms() for _ in range(4)) < 1 and took_ms() < 2"),
                                     "--seed=3", code=1, delay="1ms"), r"without any pause. The order .* of seed \d+")
+
+    def test_each_recording_that_a_failure_names_exists(self):
+        words = self.sweep(self.script("""
+            import sys, urllib.request
+            ask()
+            address = os.environ["WAVETANK_CONTROL"] + "/v1/commands/keep_recording"
+            sys.exit("kept" + ": " + json.load(urllib.request.urlopen(address, b"{}"))["text"])
+        """), code=1, seeds=1)
+        self.assertIn("kept:", words)
+        paths = re.findall(r"wavetank (?:replay|report) '?([^\s']+)", words)
+        self.assertTrue(paths)
+        for path in paths:
+            self.outside(PROGRAM, "replay", path)
 
     def test_cluster_without_a_seed_takes_that_of_the_run(self):
         def seeds(*options):
@@ -249,6 +265,15 @@ class Frameworks(Delays):
     def test_node(self):
         self.write(impatient.NODE)
         self.check_flaky_tests("node", "--test")
+
+    def test_subtests_count_in_place_of_their_test(self):
+        self.write(endings.SUBTESTS)
+        self.outside("go", "test", "-vet=off", "-c")
+        for command, counts in ((["./shop.test"], "1 test passed, 2 skipped"),
+                                (["node", "--test"], "1 test passed, 2 skipped"),
+                                (["./shop.test", "-test.run=Shop/typo"], "(?s)or found none.* 0 tests passed")):
+            self.sweep([*SERVE, "--", *command], code=0, seeds=1)
+            self.assertRegex(self.said, counts)
 
     def test_maven(self):
         self.write(impatient.JAVA)

@@ -52,6 +52,10 @@ class Closed(Shop):
         lines = "--- PASS: TestShop (0.00s)\n    --- SKIP: TestShop/tea (0.00s)\n    --- SKIP: TestShop/jam (0.00s)"
         self.assertIn("0 tests passed, 2 skipped", self.inside(["echo", lines], "--seeds=1").stderr)
 
+    def test_go_test_does_not_count_if_the_filter_matches_no_subtest(self):
+        lines = "--- PASS: TestTill (0s)\nPASS\n--- PASS: TestShop (0s)\ntesting: warning: no tests to run\nPASS"
+        self.assertIn("1 test passed, 0 skipped", self.inside(["echo", lines], "--seeds=1").stderr)
+
     def test_failure_names_an_option_for_ancillary_data(self):
         script = python("import socket; socket.socket(type=socket.SOCK_DGRAM).setsockopt(0, 8, 1); assert False")
         self.assertIn("socket option 8", self.inside(script, code=1).stderr)
@@ -226,7 +230,10 @@ class Databases(Inside):
 
     def test_database_url_of_the_suite_gives_the_names(self):
         self.environment["DATABASE_URL"] = "postgresql+asyncpg://[::1]:5544/shop?schema=public&user=till"
-        self.inside(["psql", "-Xc", "", "postgresql://till@[::1]:5544/shop"], "--postgres")
+        done = self.inside(["psql", "-Xc", "", "postgresql://till@[::1]:5544/shop"], "--postgres")
+        self.assertNotIn("warning", done.stderr)
+        done = self.inside(["true"], "--postgres", "postgresql://till@localhost:5433/shop")
+        self.assertIn("warning: Your DATABASE_URL keeps its value", done.stderr)
 
     def test_default_postgresql_starts_below_a_raised_descriptor_limit(self):
         script = shell("""ulimit -n "$(ulimit -Hn)"; for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done

@@ -42,6 +42,10 @@ class Command(Search):
         self.assertRegex(self.said, "(?s)1 of 1 test searched.*3 faults fired in 2 runs.*Nothing killed.*explore")
         self.assertEqual([*self.folder.glob("state"), *self.folder.glob("tmp/*")], [])
 
+    def test_pass_says_that_peers_had_no_faults(self):
+        self.search(self.script("ask()"), f"--peer={sys.executable} -BSm http.server --bind 127.0.0.1", code=0)
+        self.assertIn("peers had no faults", self.said)
+
     def test_list_of_survived_faults_shrinks(self):
         [finding] = self.search(self.script("control('any_faults'); assert ask() or ask()"), code=1)["findings"]
         self.assertEqual(finding["fault"], f"{LOST} #1 + {LOST} #1")
@@ -172,6 +176,17 @@ class Frameworks(Search):
         self.outside("sh", "-c",
                      "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
         self.check_endings("./shop", "-r", "compact", "[till],[shop]", rule="tank.on(")
+
+    def test_pass_names_subtests_that_have_not_run(self):
+        self.write(endings.SUBTESTS)
+        self.outside("go", "test", "-vet=off", "-c")
+        for command, reason in ((["./shop.test"], "subtests have skipped"),
+                                (["node", "--test"], "subtests have skipped"),
+                                (["./shop.test", "-test.run=Shop/typo"], "the filter matches no subtest")):
+            self.search([*SERVE, "--", *command], code=0)
+            self.assertIn(f"1 test not searched in full, because {reason}", self.said)
+        self.search([*SERVE, "--", "./shop.test", "-test.run=Shop/tea"], code=0)
+        self.assertNotIn("not searched", self.said)
 
     def test_go(self):
         self.write(endings.GO)

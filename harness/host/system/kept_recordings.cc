@@ -129,6 +129,7 @@ void prune_recordings(const std::string& newest) {
 }
 
 std::string recording_commands(const std::string& path) {
+  if (path.starts_with(kTestSearchFolder)) return "";  // The finding names a copy that outlasts the run.
   return absl::StrCat("To replay it: wavetank replay ", shell_quoted(path),
                       "\nTo see all of it: wavetank report ", shell_quoted(path), "\n");
 }

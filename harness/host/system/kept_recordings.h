@@ -10,6 +10,9 @@
 
 namespace wt::harness {
 
+// A search of `wavetank test` has its runs record here. The folder exists only inside such a run.
+inline constexpr const char* kTestSearchFolder = "/wavetank/.search";
+
 // Creates and returns the folder that save_recording() uses.
 std::filesystem::path recordings_folder(const std::string& given, std::error_code& error);
 

@@ -98,6 +98,7 @@ class DelaySweep {
   int conclude();
   void explain_all(const std::vector<Race*>& races, std::size_t jobs) const;
   void print_table() const;
+  bool has_never_passed(const std::string& test) const;
 
   const TestRun run_;
   const WholeRun calm_ = run_calmly(run_);
@@ -198,10 +199,10 @@ bool DelaySweep::take(const TestRun& seed, int code) {
   warn_of_gaps(whole);
   const bool names_tests = whole.endings().size() > 1 || calm_.endings().size() > 1;
   if (code == 0) {
-    SweepTally::Tests tests;
+    TestCounts tests;
     for (const auto& [name, ending] : whole.endings()) {
-      tests.passed += !name.empty() && ending.how == How::passed ? 1 : 0;
-      tests.skipped += ending.how == How::skipped ? 1 : 0;
+      tests.passed += name.empty() ? 0 : ending.counts().passed;
+      tests.skipped += ending.counts().skipped;
     }
     tally_.add_pass(RunFacts::sum_in(seed.folder), seed.output_file(),
                     names_tests ? std::optional(tests) : std::nullopt);
@@ -286,6 +287,10 @@ void DelaySweep::print_table() const {
   write_whole(STDOUT_FILENO, text);
 }
 
+bool DelaySweep::has_never_passed(const std::string& test) const {
+  return calm_.ending_of(test).has_failed() && flaky_.at(test).failures == ended_.at(test);
+}
+
 void DelaySweep::report(std::size_t jobs) {
   if (flaky_.empty() || !run_.debugger.empty()) return;
   std::vector<Race*> races = races_to_explain(flaky_);
@@ -298,8 +303,10 @@ void DelaySweep::report(std::size_t jobs) {
     summary.virtual_time = true;
     summary.repeat_head = repeat.head;
     summary.repeat_tail = repeat.tail;
-    write_whole(STDOUT_FILENO,
-                "\n" + search::finding_text({.example = *race->explanation, .confirmed = true}, summary));
+    search::Finding finding{.example = *race->explanation, .confirmed = true};
+    if (has_never_passed(race->mildest.test))
+      finding.example.verdict.sentence += " It has passed in no run, so it may be broken and not flaky.";
+    write_whole(STDOUT_FILENO, "\n" + search::finding_text(finding, summary));
   }
   if (has_table_) print_table();
 }

@@ -42,6 +42,8 @@ void read_probe_report(const std::string& report, TestProgram& program) {
     if (!test.ending.has_failed() && static_cast<How>(how) > test.ending.how)
       test.ending = {static_cast<How>(how), text_at(event, "file"), number_at(event, "line"),
                      text_at(event, "text")};
+    if (const json::value& subtests = member(event, "subtests"); subtests.is_object())
+      test.ending.subtests = TestCounts{number_at(subtests, "passed"), number_at(subtests, "skipped")};
   }
 }
 
@@ -124,32 +126,50 @@ TestEnding failure_among(const std::vector<TestEnding>& messages, const std::str
   return likely;
 }
 
+// `results` has the event that has ended each subtest, by its path.
+TestCounts count_innermost(const std::map<std::string, std::string>& results) {
+  TestCounts counts;
+  for (const auto& [path, event] : results) {
+    const auto child = results.lower_bound(path + "/");
+    if (child == results.end() || !child->first.starts_with(path + "/"))
+      ++(event == "PASS" ? counts.passed : counts.skipped);
+  }
+  return counts;
+}
+
+TestEnding go_pass(const std::map<std::string, std::string>& subtests, bool filter_matches) {
+  if (!filter_matches) return {.how = How::passed, .subtests = TestCounts()};
+  if (subtests.empty()) return {How::passed};
+  const bool has_pass = std::ranges::any_of(subtests, [](const auto& one) { return one.second == "PASS"; });
+  return {.how = has_pass ? How::passed : How::skipped, .subtests = count_innermost(subtests)};
+}
+
 // With -test.v=test2json, ^V begins each line of the framework itself. A panic ends the program with 2.
 void read_go_report(const std::string& report, int status, TestProgram& program) {
-  static const RE2 kEvent(R"(\x16 *(?:===|---) (RUN|CONT|NAME|PASS|FAIL|SKIP):? +([^\s/]+)(/?))");
+  static const RE2 kEvent(R"(\x16 *(?:===|---) (RUN|CONT|NAME|PASS|FAIL|SKIP):? +([^\s/]+)(\S*))");
   static const RE2 kMessage(R"(\x0f? +(\S+\.go):(\d+): ?(.*?)\x0e?)");
   std::map<std::string, std::vector<TestEnding>> messages;
   std::map<std::string, TestEnding> endings;
-  std::map<std::string, std::array<int, 2>> subtests;  // those that have passed, and those that have skipped
+  std::map<std::string, std::map<std::string, std::string>> subtests;
+  const bool filter_matches = !absl::StrContains(report, absl::StrCat(kGoHasNoTests, "\n\x16PASS"));
   std::string name;
   for (const std::string& line : report_lines(report)) {
     std::string event;
-    std::string slash;
+    std::string path;
     if (TestEnding message{How::assertion};
         RE2::FullMatch(line, kMessage, &message.file, &message.line, &message.text)) {
       messages[name].push_back(message);
-    } else if (!RE2::PartialMatch(line, kEvent, &event, &name, &slash)) {
+    } else if (!RE2::PartialMatch(line, kEvent, &event, &name, &path)) {
       if (line.starts_with("        ") && !messages[name].empty())
         absl::StrAppend(&messages[name].back().text, "\n", absl::StripAsciiWhitespace(line));
     } else if (endings.try_emplace(name, TestEnding{How::unfinished}).second) {
       program.tests.push_back({name});
     } else if (event == "FAIL") {
       endings[name] = failure_among(messages[name], program.folder);
-    } else if (!slash.empty() && (event == "PASS" || event == "SKIP")) {
-      ++subtests[name].at(event == "PASS" ? 0 : 1);
+    } else if (!path.empty() && (event == "PASS" || event == "SKIP")) {
+      subtests[name][path] = event;
     } else if ((event == "PASS" || event == "SKIP") && !endings[name].has_failed()) {
-      endings[name].how =
-          event == "SKIP" || (subtests[name][0] == 0 && subtests[name][1] > 0) ? How::skipped : How::passed;
+      endings[name] = event == "SKIP" ? TestEnding{How::skipped} : go_pass(subtests[name], filter_matches);
     }
   }
   if (status > 1 && endings[name].has_failed()) endings[name] = {How::crash};

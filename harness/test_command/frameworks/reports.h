@@ -2,8 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "harness/test_command/frameworks/test_counts.h"
 
 namespace wt::harness::launch {
 
@@ -23,8 +26,14 @@ struct TestEnding {
   std::string file{};
   std::int64_t line = 0;
   std::string text{};
+  // The innermost subtests of Go or Node. Both counts are 0 if a filter has matched none of them.
+  std::optional<TestCounts> subtests{};
 
   bool has_failed() const { return how > How::passed; }
+  // A test passes even if its subtests skip, so those count in its place.
+  TestCounts counts() const {
+    return subtests.value_or(TestCounts{how == How::passed ? 1 : 0, how == How::skipped ? 1 : 0});
+  }
 };
 
 struct ReportedTest {

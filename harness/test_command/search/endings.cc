@@ -49,7 +49,7 @@ std::string ending_cause(const SuiteTest& test, const TestEnding& ending) {
 std::vector<std::string> telling_output(const AloneRun& run) {
   constexpr std::size_t kLines = 6;
   if (run.ending.line > 0 && run.ending.how != How::crash) return {};
-  std::string output = run.output;
+  std::string output = absl::StrReplaceAll(run.output, {{"\t", "  "}});
   RE2::GlobalReplace(&output, R"((?m)^wavetank: .*\n|^.*/wavetank/\.search/.*\n)", "");
   // Go and Python print all their stacks behind the reason.
   RE2::Replace(&output, R"((?m)(^(?:panic: |fatal error: |Fatal Python error: )(?:.*\n){1,4})(?s:.*))",

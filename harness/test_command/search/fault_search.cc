@@ -194,6 +194,8 @@ void FaultSearch::describe_coverage() {
   if (std::ranges::count(searched_, nullptr, &SuiteTest::program) > 0)
     lines.emplace_back(
         "A command without a known framework counts as one test, and any failure as an assertion.");
+  if (run_.has_peers())
+    lines.emplace_back("The database and other peers had no faults. 'wavetank explore' tries those.");
   lines.emplace_back("Nothing killed the test's own process. 'wavetank explore' tries that on a service.");
 }
 

@@ -40,6 +40,7 @@ TestEnding ending_of(const SuiteTest& test, const Simulation& simulation, int ex
         continue;
       if (one.ending.has_failed()) return one.ending;
       ending.how = std::max(ending.how, one.ending.how);
+      if (one.ending.subtests) ending.subtests = one.ending.subtests;
     }
   }
   if (simulation.end.hangs) return {.how = How::hang, .text = simulation.end.problem};

@@ -99,6 +99,9 @@ TestFaults TestFaults::of(const SuiteTest& test, const AloneRun& run) {
   out.failure = failure_alone(test, run);
   out.is_skipped = out.failure.empty() && run.ending.how != How::passed;
   if (!out.failure.empty() || out.is_skipped) return out;
+  if (const TestCounts counts = run.ending.counts(); counts.skipped > 0 || counts.passed == 0)
+    out.obstacles.emplace_back(counts.skipped > 0 ? "subtests have skipped"
+                                                  : "the filter matches no subtest");
   std::vector<TestPart> parts;
   for (std::size_t number = 0; search::file_exists(search::cluster_folder(run.files, number)); ++number) {
     ClusterRun cluster(run.files, number);

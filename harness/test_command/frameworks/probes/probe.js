@@ -5,7 +5,8 @@ const {relative} = require('node:path');
 const {fileURLToPath, pathToFileURL} = require('node:url');
 
 /**
- * @typedef {{ending: string, file?: string, line?: number, text?: string}} Ending
+ * @typedef {{passed: number, skipped: number}} Counts
+ * @typedef {{ending: string, file?: string, line?: number, text?: string, subtests?: Counts}} Ending
  * @typedef {{title: string, path: string, nesting: number, result: Ending}} Test
  */
 
@@ -37,6 +38,13 @@ function failureOf(error, file) {
 }
 
 /**
+ * @param {Test[]} tests
+ * @param {keyof Counts} ending
+ */
+const countInnermost = (tests, ending) =>
+  tests.reduce((sum, {result}) => sum + (result.subtests?.[ending] ?? Number(result.ending === ending)), 0);
+
+/**
  * The runner reports children before their parent. A subtest cannot run without its test, which takes its place.
  * @param {Test[]} ended
  * @param {any} data
@@ -56,6 +64,9 @@ function withResult(ended, data) {
     return ended;
   }
   if (error?.failureType === 'subtestsFailed') result = children.map(test => test.result).find(hasFailed) ?? result;
+  if (result.ending === 'passed' && children.length > 0) {
+    result.subtests = {passed: countInnermost(children, 'passed'), skipped: countInnermost(children, 'skipped')};
+  }
   return [...ended.filter(test => test.nesting <= data.nesting), {title: data.name, path, nesting: data.nesting, result}];
 }
 
