@@ -101,7 +101,7 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
 void check_faults(const std::vector<Fault>& chosen, const Options& options) {
   std::optional<Cluster> probe;
   for (const Fault& fault : chosen) {
-    if (fault.nth == 0) throw Error(ErrorCode::invalid_argument, "The passes of a point count from 1.");
+    if (fault.nth == 0) throw Error(ErrorCode::invalid_argument, "The occurrences of a point count from 1.");
     if (fault.action.empty() && fault != Fault{fault.point, "", fault.nth}) {
       throw Error(
           ErrorCode::invalid_argument,

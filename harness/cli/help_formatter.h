@@ -48,7 +48,8 @@ class HelpFormatter final : public CLI::FormatterBase {
     }
     if (!commands.empty()) usage += " COMMAND";
     if (name.ends_with(" test") || name.ends_with(" clock")) usage += " -- COMMAND";
-    if (name.ends_with(" serve") || name.ends_with(" explore")) usage += " [-- COMMAND]";
+    if (name.ends_with(" serve") || name.ends_with(" run") || name.ends_with(" explore"))
+      usage += " [-- COMMAND]";
     return wrapped(app->get_description(), kColumns) + "\n" + usage + "\n" + sections +
            section("Subcommands", command_rows(commands)) + "\n" + app->get_footer() + "\n" +
            section(kOlderFeatures, older);

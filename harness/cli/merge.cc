@@ -1,4 +1,6 @@
 // `wavetank fuzz --merge`: one answer from those of many machines.
+#include <absl/strings/str_replace.h>
+
 #include <algorithm>
 #include <compare>
 #include <cstdio>
@@ -295,7 +297,9 @@ class Merger {
   void add_finding(json::object finding) {
     const std::string kind = text_at(finding, "kind") + " " + text_at(finding, "check");
     std::map<std::string, std::uint64_t>& times = times_[kind];
-    std::uint64_t& here = times[text_at(finding, "first")];
+    // Files from before 0.8.0 call an occurrence a pass, and a repeated part must still count once.
+    std::uint64_t& here =
+        times[absl::StrReplaceAll(text_at(finding, "first"), {{", pass ", ", occurrence "}})];
     here = std::max(here, number_at<std::uint64_t>(finding, "times"));
     json::object& shortest = findings_.try_emplace(kind, finding).first->second;
     if (number_at<std::uint64_t>(finding, "steps") < number_at<std::uint64_t>(shortest, "steps"))

@@ -42,9 +42,9 @@ constexpr const char* kConvertExamples =
     "Simulated clients do what the recorded ones did, and the scenario expects what was seen.\n"
     "\n"
     "Exit codes:\n"
-    "  0  The scenario reproduces the recording, with its fatal errors and its diagnosis.\n"
+    "  0  The scenario has the faults and results of the recording. Notes name what it leaves out.\n"
     "  1  The check of --shrink does not fail or cannot be told, so the whole scenario was written.\n"
-    "  3  The scenario was written, but reproduces the recording only in part or not at all.\n"
+    "  3  It was written, but its results differ, or it lacks a fault or what is listed as 'missing'.\n"
     "  4  The recording is missing, damaged or partial, or the scenario cannot be written.";
 
 void add_convert(CLI::App& app, ConvertArguments& out) {

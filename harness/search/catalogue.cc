@@ -391,7 +391,7 @@ std::string list_every_pass(const std::string& point, std::uint64_t count, Catal
   }
   if (listed.size() == count) return "";
   return absl::StrCat("The point '", point, "' gets its fault at ", listed.size(), " of its ", count,
-                      " passes. Campaign::passes can raise that.");
+                      " occurrences. Campaign::passes can raise that.");
 }
 
 std::vector<Trial> occurrence_trials(const Catalogue& catalogue) {

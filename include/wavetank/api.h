@@ -873,11 +873,11 @@ struct AddRuleRequest {
   std::optional<bool> once{};
   // How often the rule acts. It is a shorthand for `count`.
   std::optional<std::int64_t> times{};
-  // The rule acts only at this matching pass, counted from 1. It is a shorthand for `count`.
+  // The rule acts only at this matching occurrence, counted from 1. It is a shorthand for `count`.
   std::optional<std::int64_t> nth{};
-  // How many matching passes the rule skips first. The default is 0.
+  // How many matching occurrences the rule skips first. The default is 0.
   std::optional<std::int64_t> skip{};
-  // Of the other matching passes, the rule acts at every one with this distance. The default is 1.
+  // Of the other matching occurrences, the rule acts at every one with this distance. The default is 1.
   std::optional<std::int64_t> every{};
   // The delay of `delay`, or the delay before any other action. The default is 0.
   std::optional<std::int64_t> delay_us{};
@@ -887,7 +887,7 @@ struct AddRuleRequest {
   std::optional<std::int32_t> target_broker{};
   // The same as `target_broker`. It is a shorthand for `target_broker`.
   std::optional<std::int32_t> to{};
-  // The chance that the rule acts at a pass, in parts per million. The default is 1000000.
+  // The chance that the rule acts at an occurrence, in parts per million. The default is 1000000.
   std::optional<std::int64_t> probability_ppm{};
   // The same chance, from 0 to 1. It is a shorthand for `probability_ppm`.
   std::optional<double> probability{};
@@ -2739,11 +2739,11 @@ struct RuleState {
   std::optional<std::int64_t> delay_us{};
   // The broker that its action kills or elects.
   std::optional<std::int32_t> target_broker{};
-  // How many matching passes it skips first.
+  // How many matching occurrences it skips first.
   std::optional<std::int64_t> skip{};
-  // The distance between the passes at which it acts, if that is more than 1.
+  // The distance between the occurrences at which it acts, if that is more than 1.
   std::optional<std::int64_t> every{};
-  // The chance that it acts at a pass, unless that is certain.
+  // The chance that it acts at an occurrence, unless that is certain.
   std::optional<std::int64_t> probability_ppm{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -3610,7 +3610,7 @@ class Client {
   AddedRule add_rule(const AddRuleRequest& fields) const {
     return detail::call<AddedRule>(*cluster_, "do", "add_rule", fields);
   }
-  // Returns a rule with its passes and hits.
+  // Returns a rule with its occurrences and hits.
   RuleState get_rule(const GetRuleRequest& fields) const {
     return detail::call<RuleState>(*cluster_, "get", "rule", fields);
   }

@@ -246,13 +246,13 @@ class WAVETANK_API PulsarConsumer : public SimulatedClient {
   bool negative_acknowledge(const std::optional<std::string>& value = {});
 };
 
-// One fault: an action at one pass of a fault point.
+// One fault: an action at one occurrence of a fault point.
 struct Fault {
   std::string point{};
   // It is empty for a fault that has a name in `point`: one of Run::fault, or one that is aimed at a Process.
   std::string action{};
-  std::uint64_t nth = 1;      // The passes count from 1.
-  std::string api{};          // Only requests of this Kafka API or Pulsar command count as passes.
+  std::uint64_t nth = 1;      // The occurrences count from 1.
+  std::string api{};          // Only requests of this Kafka API or Pulsar command count as occurrences.
   std::string error{};        // An action that responds gives this error, or else a retriable one.
   std::int64_t delay_ms = 0;  // The action waits so long. With 0, the action `delay` takes 3 s.
 };
@@ -275,7 +275,7 @@ struct Failure {
 struct WAVETANK_API Result {
   std::uint64_t runs = 0;
   std::vector<Failure> failures{};  // one for each check, or for each finding of with_oracle()
-  // Campaign::run_with was given these faults, and the run did not reach their passes.
+  // Campaign::run_with was given these faults, and the run did not reach their occurrences.
   std::vector<Fault> unreached{};
   // These say what was not judged, and what was set for the runtimes of processes (wavetank/process.h).
   std::vector<std::string> notes{};
@@ -291,7 +291,7 @@ struct WAVETANK_API Result {
 // pairs.
 struct WAVETANK_API Campaign {
   Options cluster{};                    // of each run; clock, drive and recording are set here
-  int passes = 2;                       // of each point, that get a fault
+  int passes = 2;                       // occurrences of each point that get a fault
   std::uint64_t pairs = 0;              // random runs, each with a seed of its own
   std::optional<std::uint64_t> only{};  // this one run, to look at it
   bool explain = true;                  // A failing run is played again for its timeline and its recording.
@@ -331,7 +331,7 @@ WAVETANK_API std::function<void(Run&)> with_oracle(const Campaign& campaign,
 
 // These two are the generator of wavetank/rapidcheck.h, for any other property testing library.
 // Returns 1 to `most` of the candidates, or none without candidates. Those that programs survive least often
-// are the most likely. A fault may get any pass between the lowest and the highest that is listed for it.
+// are the most likely. A fault may get any occurrence between its lowest and highest listed one.
 template <class = void>
 std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most);
 // Returns the lists to try in place of a failing one, simplest first.

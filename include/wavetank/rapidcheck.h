@@ -72,7 +72,7 @@ inline void showValue(const Fault& fault, std::ostream& out) {
 }
 
 // Generates lists of at most `most` candidates, as draw_faults() does. A list shrinks by losing faults and by
-// moving the others to earlier passes. RapidCheck's size has no effect, because every case should find bugs.
+// moving the others to earlier occurrences. RapidCheck's size has no effect, as every case should find bugs.
 inline rc::Gen<std::vector<Fault>> fault_lists(std::vector<Fault> candidates, int most = 8) {
   const auto all = std::make_shared<const std::vector<Fault>>(std::move(candidates));
   return [all, most](const rc::Random& random, int /*size*/) {
@@ -83,7 +83,7 @@ inline rc::Gen<std::vector<Fault>> fault_lists(std::vector<Fault> candidates, in
   };
 }
 
-// Generates one of the candidates, which must not be empty. It shrinks towards the first pass of its point.
+// Generates one of the candidates, which must not be empty. It shrinks towards its point's first occurrence.
 inline rc::Gen<Fault> any_fault(std::vector<Fault> candidates) {
   return [all = std::move(candidates)](const rc::Random& random, int /*size*/) {
     if (all.empty()) throw rc::GenerationFailure("any_fault() needs at least one candidate.");

@@ -559,11 +559,11 @@ export interface AddRuleRequest {
   once?: boolean;
   /** How often the rule acts. It is a shorthand for `count`. */
   times?: number;
-  /** The rule acts only at this matching pass, counted from 1. It is a shorthand for `count`. */
+  /** The rule acts only at this matching occurrence, counted from 1. It is a shorthand for `count`. */
   nth?: number;
-  /** How many matching passes the rule skips first. The default is 0. */
+  /** How many matching occurrences the rule skips first. The default is 0. */
   skip?: number;
-  /** Of the other matching passes, the rule acts at every one with this distance. The default is 1. */
+  /** Of the other matching occurrences, the rule acts at every one with this distance. The default is 1. */
   every?: number;
   /** The delay of `delay`, or the delay before any other action. The default is 0. */
   delay_us?: number;
@@ -573,7 +573,7 @@ export interface AddRuleRequest {
   target_broker?: number;
   /** The same as `target_broker`. It is a shorthand for `target_broker`. */
   to?: number;
-  /** The chance that the rule acts at a pass, in parts per million. The default is 1000000. */
+  /** The chance that the rule acts at an occurrence, in parts per million. The default is 1000000. */
   probability_ppm?: number;
   /** The same chance, from 0 to 1. It is a shorthand for `probability_ppm`. */
   probability?: number;
@@ -1889,11 +1889,11 @@ export interface RuleState {
   delay_us?: number;
   /** The broker that its action kills or elects. */
   target_broker?: number;
-  /** How many matching passes it skips first. */
+  /** How many matching occurrences it skips first. */
   skip?: number;
-  /** The distance between the passes at which it acts, if that is more than 1. */
+  /** The distance between the occurrences at which it acts, if that is more than 1. */
   every?: number;
-  /** The chance that it acts at a pass, unless that is certain. */
+  /** The chance that it acts at an occurrence, unless that is certain. */
   probability_ppm?: number;
 }
 
@@ -2504,7 +2504,7 @@ export class Api {
   getRules(): Promise<RuleList>;
   /** Adds a fault rule. */
   addRule(request: AddRuleRequest): Promise<AddedRule>;
-  /** Returns a rule with its passes and hits. */
+  /** Returns a rule with its occurrences and hits. */
   getRule(request: GetRuleRequest): Promise<RuleState>;
   /** Releases what a rule with the action `hold` holds now. */
   releaseRule(request: ReleaseRuleRequest): Promise<void>;

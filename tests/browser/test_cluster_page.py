@@ -53,7 +53,7 @@ def check_rules(tank, page):
     assert "NOT_COORDINATOR" in page.run("[...document.querySelectorAll('#error-names option')].map(one => one.value)")
     scenes.add_rule(page, "kafka.request.received", "answer", api="OffsetCommit", group="nobody", client_id="app",
                     error="NOT_COORDINATOR", nth=3)
-    shows(page, "#rules", "OffsetCommit", "client id app", "group nobody", "after pass 2",
+    shows(page, "#rules", "OffsetCommit", "client id app", "group nobody", "after occurrence 2",
           "answer NOT_COORDINATOR", "1 left")
     assert page.text("#more") == "More (4 set)"
     scenes.add_rule(page, "kafka.request.received", "throttle", client_id="app", delay_ms=250)

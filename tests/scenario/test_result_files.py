@@ -64,6 +64,16 @@ class Gaps(unittest.TestCase):
                          {"a": 2, "b": 1})
         self.assertIn("2 pairs of an unfinished operation", on_file(parts, "fuzz", "--merge").stderr)
 
+    def test_a_part_that_two_releases_have_run_counts_once(self):
+        def times_with(label):
+            found = {"kind": "unsafe", "check": "history.lost", "times": 2, "steps": 4}
+            parts = [{**found, "first": "hold at append.admitted, pass 1"}, shard(0),
+                     {**found, "first": f"hold at append.admitted, {label}"}, shard(0), shard(1)]
+            return json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout.splitlines()[0])["times"]
+
+        self.assertEqual(times_with("occurrence 1"), 2)
+        self.assertEqual(times_with("occurrence 2"), 4)
+
     def test_a_merge_refuses_impossible_counts(self):
         for counts in ({"coincidences": 1}, {"coincidences": {"a": 2}},
                        {"judged_in_part": 2, "gaps": {}}, {"judged_in_part": 1, "gaps": {"zombie": "x"}}):

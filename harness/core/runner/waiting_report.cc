@@ -87,7 +87,7 @@ void report_rules(cluster::Cluster& cluster, std::string& out) {
              std::to_string(state.holding) + " until it is released\n";
     } else if (state.hits == 0) {
       out += "  rule " + std::to_string(state.id) + " (" + state.rule.point + ") was never hit; " +
-             std::to_string(state.passes) + " passes matched its filters\n";
+             counted(static_cast<std::int64_t>(state.passes), "occurrence") + " matched its filters\n";
     }
   }
 }

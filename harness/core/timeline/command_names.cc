@@ -66,7 +66,7 @@ void name_steps(object& rule, const std::string& point) {
   rule["answers"] = std::move(answers);
 }
 
-// "once", "at pass 3", "2 times, at 1 of 5 passes"
+// "once", "at occurrence 3", "2 times, at 1 of 5 occurrences"
 std::string passes_text(object& rule) {
   std::int64_t count = take_number_field(rule, "count").value_or(-1);
   count = take_number_field(rule, "times").value_or(count);
@@ -76,14 +76,14 @@ std::string passes_text(object& rule) {
   const std::int64_t every = take_number_field(rule, "every").value_or(1);
   std::vector<std::string> parts;
   if (const std::optional<std::int64_t> nth = take_number_field(rule, "nth")) {
-    parts.push_back(absl::StrCat("at pass ", *nth));
+    parts.push_back(absl::StrCat("at occurrence ", *nth));
   } else if (count == 1 && skip > 0 && every == 1) {
-    parts.push_back(absl::StrCat("at pass ", static_cast<std::uint64_t>(skip) + 1));
+    parts.push_back(absl::StrCat("at occurrence ", static_cast<std::uint64_t>(skip) + 1));
   } else {
     if (count >= 0) parts.push_back(count == 1 ? "once" : absl::StrCat(count, " times"));
-    if (skip > 0) parts.push_back(absl::StrCat("after pass ", skip));
+    if (skip > 0) parts.push_back(absl::StrCat("after occurrence ", skip));
   }
-  if (every != 1) parts.push_back(absl::StrCat("at 1 of ", every, " passes"));
+  if (every != 1) parts.push_back(absl::StrCat("at 1 of ", every, " occurrences"));
   if (const std::optional<std::int64_t> ppm = take_number_field(rule, "probability_ppm"))
     parts.push_back(absl::StrCat("with a chance of ", static_cast<double>(*ppm) / 10'000, "%"));
   return absl::StrJoin(parts, ", ");

@@ -203,13 +203,13 @@ std::string steps_after_rule(const Fault& fault) {
 }
 
 std::string in_words(const Fault& fault) {
-  if (!fault.has_rule()) return printable(absl::StrCat(fault.stem, ", pass ", fault.nth));
+  if (!fault.has_rule()) return printable(absl::StrCat(fault.stem, ", occurrence ", fault.nth));
   std::string text = fault.action;
   if (!fault.error.empty()) absl::StrAppend(&text, " with ", fault.error);
   if (fault.delay_ms != 0)
     absl::StrAppend(&text, fault.action == "delay" ? " of " : " after ", fault.delay_ms, " ms");
   absl::StrAppend(&text, " at ", fault.point, fault.site.api.empty() ? "" : " for ", fault.site.api);
-  return printable(absl::StrCat(text, ", pass ", fault.nth));
+  return printable(absl::StrCat(text, ", occurrence ", fault.nth));
 }
 
 json::array to_json(const std::vector<Fault>& faults) {

@@ -116,7 +116,7 @@ Fault rule_fault(std::string point, std::string action, std::string api = "", st
 cluster::json::object rule_of(const Fault& fault);
 // What a test must do besides arming the rule, as sentences. It is empty when the rule does everything.
 std::string steps_after_rule(const Fault& fault);
-// The fault as its rule has it: "close_after at kafka.request.received for Produce, pass 3".
+// The fault as its rule has it: "close_after at kafka.request.received for Produce, occurrence 3".
 std::string in_words(const Fault& fault);
 
 // These pass a fault to another process of the same program.

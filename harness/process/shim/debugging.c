@@ -1,4 +1,4 @@
-// Where a debugger finds the threads, without debug information. process/debugger.cc has the commands for
+// Where a debugger finds the threads, without debug information. supervisor/debugger.cc has the commands for
 // gdb.
 #include <stddef.h>
 #include <sys/prctl.h>

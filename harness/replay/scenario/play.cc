@@ -508,7 +508,7 @@ class Player {
     if (state->hits > 0 || !rule->must_hit || disrupted_end_ > 0) return;
     end(Played::End::missed, "rule",
         "The rule '" + printable(rule->name) + "' at " + state->rule.point + " was never hit; " +
-            std::to_string(state->passes) + " passes matched its filters.");
+            counted(static_cast<std::int64_t>(state->passes), "occurrence") + " matched its filters.");
   }
   void check_rules() {
     for (const Armed& rule : rules_) check_rule(&rule);

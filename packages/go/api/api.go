@@ -382,7 +382,7 @@ func (client *Client) AddRule(request AddRuleRequest) (AddedRule, error) {
 	return response, err
 }
 
-// GetRule returns a rule with its passes and hits.
+// GetRule returns a rule with its occurrences and hits.
 func (client *Client) GetRule(request GetRuleRequest) (RuleState, error) {
 	var response RuleState
 	err := client.call("get_rule", request, &response)
@@ -1406,13 +1406,13 @@ type AddRuleRequest struct {
 	// How often the rule acts. It is a shorthand for `count`.
 	Times *int64 `json:"times,omitempty"`
 
-	// The rule acts only at this matching pass, counted from 1. It is a shorthand for `count`.
+	// The rule acts only at this matching occurrence, counted from 1. It is a shorthand for `count`.
 	Nth *int64 `json:"nth,omitempty"`
 
-	// How many matching passes the rule skips first. The default is 0.
+	// How many matching occurrences the rule skips first. The default is 0.
 	Skip *int64 `json:"skip,omitempty"`
 
-	// Of the other matching passes, the rule acts at every one with this distance. The default is 1.
+	// Of the other matching occurrences, the rule acts at every one with this distance. The default is 1.
 	Every *int64 `json:"every,omitempty"`
 
 	// The delay of `delay`, or the delay before any other action. The default is 0.
@@ -1427,7 +1427,7 @@ type AddRuleRequest struct {
 	// The same as `target_broker`. It is a shorthand for `target_broker`.
 	To *int `json:"to,omitempty"`
 
-	// The chance that the rule acts at a pass, in parts per million. The default is 1000000.
+	// The chance that the rule acts at an occurrence, in parts per million. The default is 1000000.
 	ProbabilityPPM *int64 `json:"probability_ppm,omitempty"`
 
 	// The same chance, from 0 to 1. It is a shorthand for `probability_ppm`.
@@ -3064,13 +3064,13 @@ type RuleState struct {
 	// The broker that its action kills or elects.
 	TargetBroker *int `json:"target_broker,omitempty"`
 
-	// How many matching passes it skips first.
+	// How many matching occurrences it skips first.
 	Skip *int64 `json:"skip,omitempty"`
 
-	// The distance between the passes at which it acts, if that is more than 1.
+	// The distance between the occurrences at which it acts, if that is more than 1.
 	Every *int64 `json:"every,omitempty"`
 
-	// The chance that it acts at a pass, unless that is certain.
+	// The chance that it acts at an occurrence, unless that is certain.
 	ProbabilityPPM *int64 `json:"probability_ppm,omitempty"`
 }
 

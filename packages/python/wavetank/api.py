@@ -967,11 +967,11 @@ class RuleState(_RuleStateRequired, total=False):
     delay_us: int
     # The broker that its action kills or elects.
     target_broker: int
-    # How many matching passes it skips first.
+    # How many matching occurrences it skips first.
     skip: int
-    # The distance between the passes at which it acts, if that is more than 1.
+    # The distance between the occurrences at which it acts, if that is more than 1.
     every: int
-    # The chance that it acts at a pass, unless that is certain.
+    # The chance that it acts at an occurrence, unless that is certain.
     probability_ppm: int
 
 
@@ -2514,17 +2514,18 @@ class Api:
         :param count: How often the rule acts; -1 means always. The default is -1.
         :param once: Whether the rule acts only once. It is a shorthand for `count`.
         :param times: How often the rule acts. It is a shorthand for `count`.
-        :param nth: The rule acts only at this matching pass, counted from 1. It is a shorthand for `count`.
-        :param skip: How many matching passes the rule skips first. The default is 0.
-        :param every: Of the other matching passes, the rule acts at every one with this distance. The default
-        is 1.
+        :param nth: The rule acts only at this matching occurrence, counted from 1. It is a shorthand for
+        `count`.
+        :param skip: How many matching occurrences the rule skips first. The default is 0.
+        :param every: Of the other matching occurrences, the rule acts at every one with this distance. The
+        default is 1.
         :param delay_us: The delay of `delay`, or the delay before any other action. The default is 0.
         :param delay_ms: The delay in milliseconds. It is a shorthand for `delay_us`.
         :param target_broker: The broker that `crash_broker` kills or that `move_leader` elects. The default
         is -1.
         :param to: The same as `target_broker`. It is a shorthand for `target_broker`.
-        :param probability_ppm: The chance that the rule acts at a pass, in parts per million. The default is
-        1000000.
+        :param probability_ppm: The chance that the rule acts at an occurrence, in parts per million. The
+        default is 1000000.
         :param probability: The same chance, from 0 to 1. It is a shorthand for `probability_ppm`.
         :param steps: One action for each of the next hits, after which the rule is used up.
         :param answers: One item for each of the next hits: an error, `NONE`, `close` or `drop`. In JSON an
@@ -2571,7 +2572,7 @@ class Api:
         rule: int,
     ) -> RuleState:
         """
-        Returns a rule with its passes and hits.
+        Returns a rule with its occurrences and hits.
 
         :param rule: The id of the rule. A scenario file gives the name of the step that added it.
         """

@@ -278,10 +278,12 @@ void RuleRequest::describe(Table& table) {
   table.shorthand<std::int64_t>("times", "count", &expand_times, "How often the rule acts.").at_least(1);
   table
       .shorthand<std::int64_t>("nth", "count", &expand_nth,
-                               "The rule acts only at this matching pass, counted from 1.")
+                               "The rule acts only at this matching occurrence, counted from 1.")
       .at_least(1);
-  table.field("skip", skip, "How many matching passes the rule skips first.").at_least(0);
-  table.field("every", every, "Of the other matching passes, the rule acts at every one with this distance.")
+  table.field("skip", skip, "How many matching occurrences the rule skips first.").at_least(0);
+  table
+      .field("every", every,
+             "Of the other matching occurrences, the rule acts at every one with this distance.")
       .at_least(1);
   table.field("delay_us", delay_us, "The delay of `delay`, or the delay before any other action.")
       .between(0, kMaxDelay_us);
@@ -292,7 +294,7 @@ void RuleRequest::describe(Table& table) {
   table.shorthand<std::int32_t>("to", "target_broker", &expand_target, "The same as `target_broker`.");
   table
       .field("probability_ppm", probability_ppm,
-             "The chance that the rule acts at a pass, in parts per million.")
+             "The chance that the rule acts at an occurrence, in parts per million.")
       .between(0, kPpmAlways);
   table.shorthand<Decimal>("probability", "probability_ppm", &expand_probability,
                            "The same chance, from 0 to 1.");

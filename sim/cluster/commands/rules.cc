@@ -177,10 +177,11 @@ void RuleState::describe(Table& table) {
               "The error with which it responds, or the code of one without a name.");
   table.field("delay_us", delay_us, "The delay of its action.");
   table.field("target_broker", target_broker, "The broker that its action kills or elects.");
-  table.field("skip", skip, "How many matching passes it skips first.");
-  table.field("every", every, "The distance between the passes at which it acts, if that is more than 1.");
+  table.field("skip", skip, "How many matching occurrences it skips first.");
+  table.field("every", every,
+              "The distance between the occurrences at which it acts, if that is more than 1.");
   table.field("probability_ppm", probability_ppm,
-              "The chance that it acts at a pass, unless that is certain.");
+              "The chance that it acts at an occurrence, unless that is certain.");
 }
 
 RuleState rule_state(const FaultRules::RuleState& state) {
@@ -236,7 +237,7 @@ Subject rule_commands() {
               .route({.method = "POST", .path = "/v1/rules", .status = 201})
               .example(
                   R"({"point":"kafka.produce.appended","topic":"orders","action":"crash_leader","once":true})"),
-          query<&get_rule>("rule", "Returns a rule with its passes and hits.")
+          query<&get_rule>("rule", "Returns a rule with its occurrences and hits.")
               .route("GET", "/v1/rules/{id:rule}")
               .example(R"({"rule":1})"),
           command<&release_fault_rule>("release_rule",

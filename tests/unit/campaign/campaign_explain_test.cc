@@ -70,7 +70,7 @@ TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
         R"(campaign.cluster.seed = 1; const auto result = campaign.run_with(program, )"
         R"({{.point = "kafka.request.received", .action = "answer", .nth = 2, .api = "Produce", )"
         R"(.error = "UNKNOWN_SERVER_ERROR"}, {.point = "forgets \"it\"", .nth = 1}});)");
-  const std::size_t own_fault = failure.timeline.find("forgets \"it\", pass 1");
+  const std::size_t own_fault = failure.timeline.find("forgets \"it\", occurrence 1");
   CHECK(failure.timeline.find("sends order 1") < own_fault);
   CHECK(own_fault < failure.timeline.find("sends order 2"));
   const wavetank::Replay replay = wavetank::replay_file(failure.recording);

@@ -194,6 +194,14 @@ TEST_CASE("every command has help with examples") {
   CHECK(parse({"serve", "--help"}).out.find("{false}") == std::string::npos);
 }
 
+TEST_CASE("the usage line shows where a command of the user goes") {
+  const char* command = GENERATE("serve", "run");
+  const std::string help = parse({command, "--help"}).out;
+  const std::string usage = help.substr(help.find("Usage: "));
+  INFO(help);
+  CHECK(usage.find("-- COMMAND") < usage.find('\n'));
+}
+
 TEST_CASE("help groups the options and shows nothing of the parser") {
   for (const char* command : {"serve", "replay", "inspect", "report", "run", "fmt", "judge", "fuzz"}) {
     const std::string help = parse({command, "--help"}).out;

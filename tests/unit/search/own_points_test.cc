@@ -18,7 +18,7 @@ TEST_CASE("A campaign tries its own point at every pass, or says how many it has
     }
   });
   CHECK(struck.size() == (count == 7 ? 7 : 100));
-  CHECK((result.report().find("at 100 of its 101 passes") != std::string::npos) == (count == 101));
+  CHECK((result.report().find("at 100 of its 101 occurrences") != std::string::npos) == (count == 101));
 }
 
 }  // namespace wavetank::own_points_test

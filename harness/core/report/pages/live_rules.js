@@ -129,8 +129,8 @@ function ruleOfForm() {
 function ruleConditions(rule) {
   const filters = ['topic', 'partition', 'client_id', 'group', 'transactional_id', 'broker', 'connection'];
   return [rule.api_name, ...filters.filter(name => name in rule).map(name => `${name.replace('_', ' ')} ${rule[name]}`),
-          rule.skip && `after pass ${rule.skip}`, rule.every && `1 of ${rule.every} passes`,
-          rule.probability_ppm && `${rule.probability_ppm / 10000}% of passes`].filter(Boolean);
+          rule.skip && `after occurrence ${rule.skip}`, rule.every && `1 of ${rule.every} occurrences`,
+          rule.probability_ppm && `${rule.probability_ppm / 10000}% of occurrences`].filter(Boolean);
 }
 
 /** @param {RuleState} rule */

@@ -55,13 +55,15 @@ TEST_CASE("each kind of output has its own escapes, and none of them touches acc
 TEST_CASE("a rule is described with names, whether a test or a recording has written it") {
   const std::string rule = R"({"do":"add_rule","point":"kafka.request.received",)";
   const std::string words =
-      "test|add a rule to answer with NOT_COORDINATOR at kafka.request.received for OffsetCommit, at pass 3";
+      "test|add a rule to answer with NOT_COORDINATOR at kafka.request.received for OffsetCommit, at "
+      "occurrence 3";
   CHECK(phrase(rule + R"("action":"answer","api_key":8,"error_code":16,"skip":2,"count":1})") == words);
   CHECK(phrase(rule + R"("action":"answer","api":"OffsetCommit","error":"NOT_COORDINATOR","nth":3})") ==
         words);
-  CHECK(phrase(rule + R"("action":"delay","delay_us":20000,"count":2,"every":5,"probability_ppm":5000})") ==
-        "test|add a rule to delay at kafka.request.received, 2 times, at 1 of 5 passes, with a chance of "
-        "0.5% (delay 20 ms)");
+  CHECK(
+      phrase(rule + R"("action":"delay","delay_us":20000,"count":2,"every":5,"probability_ppm":5000})") ==
+      "test|add a rule to delay at kafka.request.received, 2 times, at 1 of 5 occurrences, with a chance of "
+      "0.5% (delay 20 ms)");
   CHECK(
       phrase(rule + R"("steps":[{"action":"answer","error_code":6,"delay_us":5000},{"action":"close"}]})") ==
       "test|add a rule at kafka.request.received (answers NOT_LEADER_OR_FOLLOWER after 5 ms, close)");

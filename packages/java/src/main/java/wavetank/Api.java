@@ -320,7 +320,7 @@ public final class Api {
     return new AddedRule(call.apply("add_rule", request.fields()));
   }
 
-  /** Returns a rule with its passes and hits. */
+  /** Returns a rule with its occurrences and hits. */
   public RuleState getRule(GetRuleRequest request) {
     return new RuleState(call.apply("get_rule", request.fields()));
   }
@@ -1834,19 +1834,21 @@ public final class Api {
       return this;
     }
 
-    /** The rule acts only at this matching pass, counted from 1. It is a shorthand for {@code count}. */
+    /**
+     * The rule acts only at this matching occurrence, counted from 1. It is a shorthand for {@code count}.
+     */
     public AddRuleRequest nth(long nth) {
       set("nth", nth);
       return this;
     }
 
-    /** How many matching passes the rule skips first. The default is 0. */
+    /** How many matching occurrences the rule skips first. The default is 0. */
     public AddRuleRequest skip(long skip) {
       set("skip", skip);
       return this;
     }
 
-    /** Of the other matching passes, the rule acts at every one with this distance. The default is 1. */
+    /** Of the other matching occurrences, the rule acts at every one with this distance. The default is 1. */
     public AddRuleRequest every(long every) {
       set("every", every);
       return this;
@@ -1876,7 +1878,7 @@ public final class Api {
       return this;
     }
 
-    /** The chance that the rule acts at a pass, in parts per million. The default is 1000000. */
+    /** The chance that the rule acts at an occurrence, in parts per million. The default is 1000000. */
     public AddRuleRequest probabilityPpm(long probabilityPpm) {
       set("probability_ppm", probabilityPpm);
       return this;
@@ -4867,17 +4869,17 @@ public final class Api {
       return get("target_broker", ApiObject::asInteger);
     }
 
-    /** How many matching passes it skips first. */
+    /** How many matching occurrences it skips first. */
     public Long skip() {
       return get("skip", ApiObject::asLong);
     }
 
-    /** The distance between the passes at which it acts, if that is more than 1. */
+    /** The distance between the occurrences at which it acts, if that is more than 1. */
     public Long every() {
       return get("every", ApiObject::asLong);
     }
 
-    /** The chance that it acts at a pass, unless that is certain. */
+    /** The chance that it acts at an occurrence, unless that is certain. */
     public Long probabilityPpm() {
       return get("probability_ppm", ApiObject::asLong);
     }
