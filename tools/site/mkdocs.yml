@@ -117,6 +117,7 @@ nav:
           - Processes: reference/processes.md
           - Peers: reference/peers.md
           - Steps and findings: reference/findings.md
+          - The fuzzer: reference/fuzzer.md
           - The history checker: reference/history-checker.md
           - Known client defects: reference/client-defects.md
       - Lists:
