@@ -164,16 +164,19 @@ int prepare_database(const TestRun& run) {
   if (code != 0)
     throw process::Problem{"process.start", "cannot run, because PostgreSQL has not created its database."};
   const std::string made = own.private_files().string() + WT_RUN_FOLDER;
-  process::Postgres::write_settings(made);
+  process::Postgres::write_settings(made, process::Postgres::kConnectionsOfTest);
   std::filesystem::rename(made + "/" + process::Postgres::kName, run.prepared_database());
   return 0;
 }
 
-// The user's own DATABASE_URL may name a driver, so it stays.
+// The user's own DATABASE_URL may name a driver, so it stays. So does the driver in the URL of --postgres.
 void add_database(const TestRun& run, const std::string& simulation, process::Variables& variables) {
   std::filesystem::copy(run.prepared_database(), simulation + "/" + process::Postgres::kName,
                         std::filesystem::copy_options::recursive);
-  for (const auto& [name, value] : postgres_of(run).client_variables()) {
+  process::Variables server = postgres_of(run).client_variables();
+  if (std::string driver; RE2::PartialMatch(run.postgres.value_or(""), R"(^\w+(\+\w+):)", &driver))
+    server["DATABASE_URL"].insert(server["DATABASE_URL"].find(':'), driver);
+  for (const auto& [name, value] : server) {
     if (name.starts_with("PG") || variables[name].empty()) variables[name] = value;
   }
 }

@@ -228,6 +228,15 @@ class Databases(Inside):
         [row] = {self.inside(["psql", "-XAtqc", query], "--postgres", "--isolated").stdout for _ in range(2)}
         self.assertIn("postgres|postgres|5432|", row)
 
+    def test_postgresql_folds_unicode_and_admits_the_usual_connections(self):
+        script = shell("""PGCLIENTENCODING=UTF8 psql -XAtc "SELECT lower('Ä')"
+            for client in $(seq 95); do psql -XAtc "SELECT 'admitted' FROM pg_sleep(60)" & done; wait""")
+        self.assertEqual(self.inside(script, "--postgres").stdout.split(), ["ä"] + 95 * ["admitted"])
+
+    def test_url_keeps_its_driver(self):
+        done = self.inside(["printenv", "DATABASE_URL"], "--postgres", "postgresql+asyncpg://till:x@db/shop")
+        self.assertEqual(done.stdout, "postgresql+asyncpg://till:x@127.0.0.1:5432/shop\n")
+
     def test_database_url_of_the_suite_gives_the_names(self):
         self.environment["DATABASE_URL"] = "postgresql+asyncpg://[::1]:5544/shop?schema=public&user=till"
         done = self.inside(["psql", "-Xc", "", "postgresql://till@[::1]:5544/shop"], "--postgres")

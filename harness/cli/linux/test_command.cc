@@ -111,7 +111,7 @@ void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
         return launch::parse_postgres_url(text)
                    ? ""
                    : "Write the URL as postgresql://USER:PASSWORD@localhost:PORT/DATABASE. Each part may be "
-                     "left out.";
+                     "left out, and a host's name has no dot.";
       });
   app.add_option(
          "--peer", run.peers,

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <clocale>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -66,7 +67,7 @@ std::string read_data_file(const std::string& run_folder, const char* name) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-void append_settings(const std::string& run_folder, const char* lines) {
+void append_settings(const std::string& run_folder, const std::string& lines) {
   if (!(std::ofstream(run_folder + "/postgres/data/postgresql.conf", std::ios::app) << lines << std::flush))
     throw_system_problem("writing postgresql.conf", errno);
 }
@@ -98,6 +99,10 @@ Postgres::Command Postgres::offline_preparation() const {
       creation().empty() ? ""
                          : "CREATE DATABASE \"" + absl::StrReplaceAll(database_, {{"\"", "\"\""}}) + "\"";
   Command command = initialisation();
+  if (const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)) {
+    ::freelocale(unicode);
+    command.emplace_back("--lc-ctype=C.UTF-8");
+  }
   command.insert(command.begin(),
                  {"/bin/sh", "-ec", kScript, "sh", programs_ + "/postgres", kPostgresData, statement});
   return command;
@@ -110,11 +115,10 @@ Postgres::Command Postgres::server(const std::string& addresses) const {
 }
 
 // These settings make the start and the idle time cheap. A crash of processes loses no write without fsync.
-void Postgres::write_settings(const std::string& run_folder) {
-  append_settings(run_folder, R"(
+void Postgres::write_settings(const std::string& run_folder, int max_connections) {
+  append_settings(run_folder, absl::StrCat("\nmax_connections = ", max_connections) + R"(
 unix_socket_directories = ''
 shared_buffers = 8MB
-max_connections = 60
 max_files_per_process = 100
 fsync = off
 full_page_writes = off
