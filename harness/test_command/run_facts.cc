@@ -17,6 +17,7 @@ enum FactTag : char {
   tag_warning = 'w',
   tag_cluster_warning = 'k',
   tag_note = 'f',
+  tag_refused_port = 'p',
   tag_new_file = 'n',
   tag_old_file = 'o'
 };
@@ -51,6 +52,7 @@ void RunFacts::save(const std::filesystem::path& folder) const {
   for (const std::string& warning : warnings) write(tag_warning, warning);
   for (const std::string& warning : cluster_warnings) write(tag_cluster_warning, warning);
   for (const std::string& note : notes) write(tag_note, note);
+  for (const std::int64_t port : refused_ports) write(tag_refused_port, std::to_string(port));
   for (const auto& [path, is_new] : real_files) write(is_new ? tag_new_file : tag_old_file, path);
   if (!file.flush()) process::throw_system_problem("writing a temporary file", errno);
 }
@@ -68,6 +70,7 @@ RunFacts RunFacts::sum_in(const std::filesystem::path& folder) {
       if (tag == tag_warning) sum.warnings.insert(text);
       if (tag == tag_cluster_warning) sum.cluster_warnings.insert(text);
       if (tag == tag_note) sum.notes.insert(text);
+      if (tag == tag_refused_port) sum.refused_ports.insert(std::stoll(text));
       if (tag == tag_new_file || tag == tag_old_file) sum.add_real_file(text, tag == tag_new_file);
     }
   }

@@ -22,6 +22,7 @@ struct RunFacts {
       cluster_warnings{};         // The clusters have printed these, so only a sweep does so again.
   std::set<std::string> notes{};  // Only the report of a failure has these.
   RealFiles real_files{};
+  std::set<std::int64_t> refused_ports{};  // Nothing listened at these, inside or outside.
 
   void add_real_file(const std::string& path, bool is_new);
   // Returns the first few.

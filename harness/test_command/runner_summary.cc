@@ -42,6 +42,20 @@ const auto& summary_lines() {
   return kLines;
 }
 
+bool reports_failure(const std::string& line) {
+  static const RE2 kFailure(
+      // pytest, Jest, Vitest and Cargo
+      R"(^(=+ )?(\d+ [a-z ]+, )*\d+ (failed|errors?)(, \d+ [a-z ]+)* in [\d.]+s)"
+      R"(|^ *Tests:? +\d+ failed|^test result: FAILED)"
+      // Surefire, Gradle, Node and unittest
+      R"(|Tests run: \d+, Failures: (0, Errors: )?[1-9].*(Skipped|Flakes): \d+$)"
+      R"(|^[#ℹ] fail [1-9]|^FAILED \((failures|errors)=)"
+      // GoogleTest, Catch2, CTest and Go
+      R"(|^\[  FAILED  \] \d+ tests?,|^test cases: .* [1-9]\d* failed( +\||$))"
+      R"(|^\d+% tests passed, [1-9]\d* tests failed|^--- FAIL: |^FAIL\t)");
+  return RE2::PartialMatch(line, kFailure);
+}
+
 }  // namespace
 
 void RunnerSummary::add(std::int64_t more_passed, std::int64_t more_skipped) {
@@ -85,6 +99,7 @@ void RunnerSummary::read_line(std::string line) {
   static const RE2 kColour(R"(\x1b\[[\d;]*m|\r)");
   if (line.size() > kMaxSummary_bytes) return;
   RE2::GlobalReplace(&line, kColour, "");
+  has_failure = has_failure || reports_failure(line);
   read_go_line(line);
   read_unittest_line(line);
   if (line.starts_with('\t') && line.ends_with(" (Skipped)")) add(-1, 1);  // CTest has counted it as passed.

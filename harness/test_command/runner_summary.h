@@ -13,6 +13,7 @@ struct RunnerSummary {
   std::int64_t skipped = 0;
   // Without -v, Go names only the packages that have run tests.
   std::optional<std::int64_t> go_packages;
+  bool has_failure = false;
 
   void read_line(std::string line);
 

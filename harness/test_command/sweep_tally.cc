@@ -17,6 +17,13 @@ void SweepTally::warn_once(const std::string& warning) {
   if (sum_.warnings.insert(warning).second) tell_user("warning: " + warning);
 }
 
+// Clients are also refused while their server starts, so a refusal matters only beside a skip.
+void SweepTally::warn_of_absent_servers(const RunFacts& facts) {
+  for (const std::int64_t port : facts.refused_ports)
+    warn_once(absl::StrCat("Tests have skipped, and the command was refused at port ", port,
+                           ". If they need a server there, start it with --postgres URL or --peer."));
+}
+
 void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
                           std::optional<TestCounts> reported) {
   constexpr std::string_view kWarning = "wavetank: warning: ";  // Fixtures only print theirs.
@@ -30,7 +37,9 @@ void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
   if (reported) {
     runner.passed = reported->passed;
     runner.skipped = reported->skipped;
+    runner.has_failure = runner.has_failure || reported->failed > 0;
   }
+  if (runner.skipped > 0) warn_of_absent_servers(facts);
   for (const std::string& warning : facts.warnings) warn_once(warning);
   for (const std::string& warning : facts.cluster_warnings) warn_once(warning);
   for (const auto& [path, is_new] : facts.real_files) sum_.add_real_file(path, is_new);
@@ -42,13 +51,20 @@ void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
   if (!runner.passed) go_packages_ += runner.go_packages.value_or(0);
   if (facts.clusters == 0) ++seeds_without_cluster_;
   if (!runner.passed && !runner.go_packages) ++seeds_without_count_;
-  if ((runner.passed ? runner.passed : runner.go_packages) == 0) ++seeds_without_test_;
+  if (runner.has_failure)
+    ++seeds_with_failure_;
+  else if ((runner.passed ? runner.passed : runner.go_packages) == 0)
+    ++seeds_without_test_;
 }
 
 void SweepTally::print_summary(const std::string& delays) const {
   const auto share = [this](std::int64_t count) {
     return absl::StrCat(count, " of ", counted(seeds_, "seed"));
   };
+  if (seeds_with_failure_ > 0)
+    tell_user("warning: In " + share(seeds_with_failure_) +
+              ", a test has failed, but the command has exited with 0. A retry or a pipe hides that. For a "
+              "pipe, use bash -o pipefail.");
   if (seeds_without_test_ > 0)
     tell_user("warning: In " + share(seeds_without_test_) + ", the runner skipped all tests or found none.");
   if (seeds_without_cluster_ > 0)

@@ -22,10 +22,13 @@ class SweepTally {
   const RealFiles& real_files() const { return sum_.real_files; }
 
  private:
+  void warn_of_absent_servers(const RunFacts& facts);
+
   RunFacts sum_;
   std::int64_t seeds_ = 0;
   std::int64_t seeds_without_cluster_ = 0;
   std::int64_t seeds_without_test_ = 0;
+  std::int64_t seeds_with_failure_ = 0;
   std::int64_t seeds_without_count_ = 0;
   std::int64_t tests_ = 0;
   std::int64_t skipped_tests_ = 0;

@@ -76,6 +76,10 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   void note_for_failure(const std::string& text) override {
     if (facts_.notes.size() < kMaxTexts) facts_.notes.insert(text);
   }
+  void note_refused_port(std::int64_t port) override {
+    constexpr std::size_t kMaxPorts = 10;
+    if (facts_.refused_ports.size() < kMaxPorts) facts_.refused_ports.insert(port);
+  }
   void warn_at_once(const std::string& text) override {
     tell_user("warning: " + text);
     note_cluster_warning(text);

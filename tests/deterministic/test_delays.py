@@ -98,7 +98,7 @@ class Pauses(Delays):
         self.inside(self.script(code), "--seeds=8")
         for options in ([], ["--log-kind=replicated"]):
             words = self.sweep(self.script(code, *options), code=1)
-            self.assertRegex(words, r"learn of CreateTopics #1 only \d+ ms after its response.*Failing: .*Passing: ")
+            self.assertRegex(words, r"are \d+ ms late to learn of CreateTopics #1.*Failing: .*Passing: ")
         recording = re.search(r"wavetank report (\S+)", words)[1]
         self.outside(PROGRAM, "replay", recording)
         converted = self.outside(PROGRAM, "convert", recording, code=None)
@@ -234,6 +234,16 @@ class Frameworks(Delays):
         self.check_flaky_tests("./shop", "--gtest_color=yes")
         self.sweep([*SERVE, "--", "./shop", "--gtest_filter=*calm"], code=0, seeds=3)
         self.assertIn("3 tests passed", self.said)
+
+    def test_failure_that_a_script_hides_is_named(self):
+        self.write({"go.mod": "module shop\n", "shop_test.go": """package shop
+import "testing"
+func TestShop(t *testing.T) { t.Fail() }
+"""})
+        self.outside("go", "test", "-vet=off", "-c")
+        self.sweep(["sh", "-c", "./shop.test >/dev/null 2>&1; true"], code=0, seeds=2)
+        self.assertIn("In 2 of 2 seeds, a test has failed", self.said)
+        self.assertNotIn("skipped all tests", self.said)
 
     def test_catch2(self):
         self.write(impatient.CATCH2)

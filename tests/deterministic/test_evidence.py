@@ -36,6 +36,41 @@ class Shop(unittest.TestCase):
                          "(?s)warning: 3 of 3 seeds started no cluster.*no count of its tests in 3 of 3")
         self.assertIn("skipped all tests", self.inside(["echo", "=== 4 skipped in 0.01s ==="], "--seeds=1").stderr)
 
+    def test_failure_behind_a_pipe_is_named(self):
+        self.write({"test_shop.py": """
+import unittest
+class Shop(unittest.TestCase):
+    def test_opens(self): self.fail()
+"""})
+        said = self.inside(shell(f"{sys.executable} -BSm unittest 2>&1 | cat"), "--seeds=2").stderr
+        self.assertIn("warning: In 2 of 2 seeds, a test has failed, but the command has exited with 0.", said)
+
+    def test_each_runner_tells_of_a_failure(self):
+        failures = ("=== 1 failed in 0.02s ===", "2 passed, 1 error in 0.02s", "Tests:       1 failed, 2 total",
+                    "test result: FAILED. 0 passed; 1 failed; 0 ignored", "# fail 1", "FAILED (errors=1)",
+                    "[ERROR] Tests run: 2, Failures: 0, Errors: 1, Skipped: 0", "[  FAILED  ] 1 test, listed below:",
+                    "Tests run: 2, Failures: 1, Errors: 0, Skipped: 0", "test cases: 2 | 1 passed | 1 failed",
+                    "50% tests passed, 1 tests failed out of 2", "--- FAIL: TestShop (0.00s)", "FAIL\tshop\t0.1s")
+        passes = ("1 passed, 1 xfailed in 0.02s", "test result: ok. 1 passed; 0 failed; 0 ignored", "# fail 0",
+                  "Tests run: 2, Failures: 0, Errors: 0, Skipped: 1", "test cases: 2 | 1 passed | 1 failed as expected",
+                  "100% tests passed, 0 tests failed out of 2", "OK (expected failures=1)", "3 failed sends")
+        for line in failures:
+            said = self.inside(["echo", line], "--seeds=1").stderr
+            self.assertIn("a test has failed", said, line)
+            self.assertNotIn("skipped all tests", said, line)
+        self.assertNotIn("a test has failed", self.inside(["echo", "\n".join(passes)], "--seeds=1").stderr)
+
+    def test_absent_server_is_named_beside_a_skip(self):
+        for summary, named in (("1 passed, 1 skipped", ["1"]), ("2 passed", [])):
+            client = python(f"""
+                import socket
+                with socket.create_server(("127.0.0.1", 0)) as broker: crashed = broker.getsockname()
+                for address in (crashed, ("127.0.0.1", 1)): assert socket.socket().connect_ex(address)
+                print("{summary} in 0.01s")
+            """)
+            said = self.inside(client, "--seeds=2").stderr
+            self.assertEqual(re.findall(r"have skipped, and the command was refused at port (\d+)", said), named)
+
     def test_skipped_class_hides_no_pass(self):
         self.write({"test_shop.py": """
 import unittest

@@ -16,7 +16,7 @@ constexpr std::array<PauseRow, kPauseSites> kPauseRows = {{
     {site_request, "request", "the request $0 #$1 arrives $2 ms late"},
     {site_response, "response to", "the response to $0 #$1 is $2 ms late"},
     {site_message, "message", "the broker's $0 #$1 is $2 ms late"},
-    {site_metadata, "metadata after", "the brokers learn of $0 #$1 only $2 ms after its response"},
+    {site_metadata, "metadata after", "the brokers are $2 ms late to learn of $0 #$1"},
     {site_wake_up, "wake-up of", "$0 is $2 ms late at its wake-up #$1"},
     {site_handover, "handover of", "$0 loses $2 ms after its handover #$1"},
     {site_work, "work of", "$0 loses $2 ms amid its work, at step #$1"},

@@ -110,6 +110,7 @@ bool connect_on_loopback(Object* socket);
 // Returns the socket that takes a connection or a datagram of the sender, or null.
 Object* find_on_loopback(const Object* sender, uint32_t address, int port);
 int take_free_port(void);
+bool was_given_out(int port);
 void close_on_loopback(Object* socket, bool is_abort);
 
 // --- names.c ---

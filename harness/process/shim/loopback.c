@@ -25,6 +25,11 @@ int take_free_port(void) {
   }
 }
 
+bool was_given_out(int port) {
+  const int index = port - kFirstFreePort;
+  return index >= 0 && index < kFreePorts && index < tree->test.ports_taken;
+}
+
 bool bind_on_loopback(Object* socket, int port) {
   if (port == 0) port = take_free_port();
   FOR_OBJECTS(other) {

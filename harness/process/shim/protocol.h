@@ -98,6 +98,7 @@ struct ShimIdle {
 // For a Unix socket the payload has its name. The response is a ShimConnected.
 struct ShimConnect {
   int64_t port;
+  int64_t was_given_out;  // A test command has got this port from bind(), as for a broker that is now down.
 };
 
 // The port 0 asks for any, and for a Unix socket the payload has its name. The response is a ShimBound.

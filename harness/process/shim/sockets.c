@@ -104,7 +104,7 @@ void close_socket(Object* socket) {
 
 bool connect_link(Object* socket, int port, const char* name) {
   become_instance();
-  post_text(kShimConnect, &(struct ShimConnect){port}, name);
+  post_text(kShimConnect, &(struct ShimConnect){port, is_test() && was_given_out(port)}, name);
   const struct ShimConnected response = await_resume().ShimConnected;
   socket->link = response.link;
   socket->is_between_instances = response.link >= kShimFirstInnerLink;

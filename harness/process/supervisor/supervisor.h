@@ -251,7 +251,7 @@ class Supervisor {
   // --- test_command.cc ---
   // Returns false for a message that means the same as from a service.
   bool handle_for_test(Instance& instance, const Message& message);
-  void on_outside_connection(Instance& instance, std::int64_t port, const std::string& unix_socket);
+  void on_outside_connection(Instance& instance, const ShimConnect& connect, const std::string& unix_socket);
   void on_halt(Instance& instance, const ShimHalt& halt);
   void on_branch(Instance& instance);
   void on_stuck(Instance& instance, const ShimStuck& stuck, const std::string& threads);

@@ -78,7 +78,7 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
       instance.channel.queue({ShimInput{}, *std::move(input)});
     respond(instance);
   } else if (const auto* const connect = message.as<ShimConnect>()) {
-    on_outside_connection(instance, connect->port, message.payload);
+    on_outside_connection(instance, *connect, message.payload);
   } else if (message.as<ShimSend>() != nullptr) {
     terminal.send_to_tool(message.payload);
     respond(instance);
@@ -123,20 +123,24 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
 }
 
 // A test that skips without its server would pass unnoticed, so no limit on warnings may drop this one.
-void Supervisor::on_outside_connection(Instance& instance, std::int64_t port,
+void Supervisor::on_outside_connection(Instance& instance, const ShimConnect& connect,
                                        const std::string& unix_socket) {
+  const std::int64_t port = connect.port;
   const ServiceSpec& spec = instance.service->spec;
   if (is_of_docker(port, unix_socket, spec.launch.variables))
     throw Problem{"process.address", kDockerProblem};
   if (unix_socket.empty() && spec.terminal->connect_to_tool(port))
     return respond(instance, ShimConnected{kToolLink});
-  if (unix_socket.empty() ? instance.refused_ports.insert(port).second && has_real_listener(port)
+  const bool is_new_port = unix_socket.empty() && instance.refused_ports.insert(port).second;
+  if (unix_socket.empty() ? is_new_port && has_real_listener(port)
                           : is_of_real_server(unix_socket, real_start_)) {
     remarks_.warnings.insert(
         absl::StrCat(instance.service_name, " was refused at ",
                      unix_socket.empty() ? absl::StrCat("port ", port) : printable(unix_socket),
                      ", whose server is outside the simulation, so tests that need it may have skipped. "
                      "Start it inside with --postgres or --peer."));
+  } else if (is_new_port && connect.was_given_out == 0) {
+    spec.terminal->note_refused_port(port);
   }
   respond(instance, ShimConnected{0});
 }

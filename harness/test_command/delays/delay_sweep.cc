@@ -204,8 +204,11 @@ bool DelaySweep::take(const TestRun& seed, int code) {
       tests.passed += name.empty() ? 0 : ending.counts().passed;
       tests.skipped += ending.counts().skipped;
     }
+    tests.failed = std::ranges::count_if(whole.suite().tests(), [](const SuiteTest& test) {
+      return test.reported != nullptr && test.reported->ending.has_failed();
+    });
     tally_.add_pass(RunFacts::sum_in(seed.folder), seed.output_file(),
-                    names_tests ? std::optional(tests) : std::nullopt);
+                    names_tests || tests.failed > 0 ? std::optional(tests) : std::nullopt);
   } else if (++failed_seeds_ == 1) {
     code_ = code;
     report_failed_seed(first_failed_ = seed, seed.seed - run_.seed, tally_);

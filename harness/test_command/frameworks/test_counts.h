@@ -11,6 +11,7 @@ inline constexpr const char* kGoHasNoTests = "testing: warning: no tests to run"
 struct TestCounts {
   std::int64_t passed = 0;
   std::int64_t skipped = 0;
+  std::int64_t failed = 0;  // The command may exit with 0 all the same.
 };
 
 }  // namespace wt::harness::launch
