@@ -165,7 +165,6 @@ bool Story::tell() {
 
 int demo(const DemoArguments& arguments) {
   block_signals();
-  setvbuf(stdout, nullptr, _IOLBF, 0);
   SessionOptions options;
   options.cluster.seed = 42;
   StatusOr<std::unique_ptr<Session>> started = Session::start(std::move(options));

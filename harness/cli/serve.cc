@@ -208,7 +208,7 @@ int serve(const ServeArguments& arguments) {
     // A fixture reads the ready line from a pipe or a socket. A terminal or a log file gets no password.
     const bool tells_login = arguments.exit_with_parent && is_output_piped();
     std::printf("%s\n", (tells_login ? with_login(line, security) : line).c_str());
-    is_unread = std::fflush(stdout) != 0 && errno == EPIPE;
+    is_unread = (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) && errno == EPIPE;
   } else {
     // Standard output is the command's.
     StatusOr<Child> begun = Child::start(arguments.command, addresses_as_variables(session, url));

@@ -1,5 +1,6 @@
 """Files give the results of the runs that wrote them: merged shards their probes, and histories their zombie."""
 import json
+import pathlib
 import subprocess
 import sys
 import tempfile
@@ -115,6 +116,17 @@ ZOMBIE = {
 def checks_with(**changes):
     done = on_file([line for lines in (ZOMBIE | changes).values() for line in lines], "judge", "--json")
     return [finding["check"] for finding in json.loads(done.stdout)["findings"]]
+
+
+class SharedLog(unittest.TestCase):
+    def test_a_warning_stands_between_whole_results(self):
+        folder = pathlib.Path(__file__).parents[2] / "scenarios"
+        files = [folder / f"{name}.textproto" for name in ("orders_and_totals", "pulsar_half_a_batch")]
+        done = subprocess.run([PROGRAM, "run", "--json", *files], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              text=True, check=True)
+        first, warning, second = done.stdout.splitlines()
+        self.assertIn(": warning: ", warning)
+        self.assertEqual([json.loads(line)["file"] for line in (first, second)], list(map(str, files)))
 
 
 class Zombies(unittest.TestCase):

@@ -14,7 +14,8 @@ std::optional<std::string> program_of_library();
 // Returns a function that says whether the parent has ended. On Linux that also ends await_ending_signal().
 std::function<bool()> watch_parent();
 
-// The program calls it first, so that its streams carry the same bytes on every system.
+// The program calls it first, so that its streams carry the same bytes on every system. Each line of
+// standard output leaves at once, or else a warning could land amid a line in a log of both streams.
 void prepare_standard_streams();
 bool is_error_output_terminal();
 // Whether standard output is a pipe or a socket.

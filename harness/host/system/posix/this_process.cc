@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdio>
 
 #include "harness/host/system/posix/spawn.h"
 
@@ -34,7 +35,9 @@ std::function<bool()> watch_parent() {
   return [parent] { return ::getppid() != parent; };
 }
 
-void prepare_standard_streams() {}
+void prepare_standard_streams() {
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
+}
 
 bool is_error_output_terminal() {
   return ::isatty(STDERR_FILENO) != 0;

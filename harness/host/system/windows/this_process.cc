@@ -51,7 +51,8 @@ std::function<bool()> watch_parent() {
 
 void prepare_standard_streams() {
   for (std::FILE* const stream : {stdin, stdout, stderr}) ::_setmode(::_fileno(stream), _O_BINARY);
-  std::setvbuf(stderr, nullptr, _IONBF, 0);  // The runtime buffers it unless it is a console.
+  // The runtime buffers both unless they are a console, and cannot buffer by lines.
+  for (std::FILE* const stream : {stdout, stderr}) std::setvbuf(stream, nullptr, _IONBF, 0);
   // The console belongs to the shell, and outlives this process.
   static const UINT former_code_page = ::GetConsoleOutputCP();
   if (::SetConsoleOutputCP(CP_UTF8) != 0) std::atexit([] { ::SetConsoleOutputCP(former_code_page); });
