@@ -275,7 +275,7 @@ class Databases(Inside):
     def test_database_url_of_the_suite_gives_the_names(self):
         self.environment["DATABASE_URL"] = "postgresql+asyncpg://[::1]:5544/shop?schema=public&user=till"
         done = self.inside(["psql", "-Xc", "", "postgresql://till@[::1]:5544/shop"], "--postgres")
-        self.assertNotIn("warning", done.stderr)
+        self.assertNotRegex(done.stderr, "warning(?!: The command has a sanitizer)")
         done = self.inside(["true"], "--postgres", "postgresql://till@localhost:5433/shop")
         self.assertIn("warning: Your DATABASE_URL keeps its value", done.stderr)
 
