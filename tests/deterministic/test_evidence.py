@@ -201,6 +201,16 @@ class Files(Inside):
         self.assertIn("for writing:\n  input (removed)\n  log\nwavetank: ", said)
         self.assertRegex(said, r"left these files:\n  cache/ \(30 files, such as 1\)\n  state\n.*--isolated")
 
+    def test_file_without_a_name_is_listed_only_once_it_gets_one(self):
+        script = python("""
+            import os
+            os.open("/tmp", os.O_TMPFILE | os.O_RDWR)
+            named = os.open(".", os.O_TMPFILE | os.O_RDWR)
+            os.link(f"/proc/self/fd/{named}", "state", dst_dir_fd=os.open(".", os.O_RDONLY))
+            os._exit(3)
+        """)
+        self.assertIn(f"for writing:\n  {self.folder}/state\nwavetank: ", self.inside(script, code=3).stderr)
+
     def test_failure_that_does_not_recur_says_what_differed(self):
         script = shell("echo start; if [ -e cache ]; then echo warm; else echo cold; touch cache; exit 3; fi")
         self.assertIn("It has failed again", self.inside(script, "--seeds=2", "--isolated", code=3).stderr)

@@ -295,8 +295,8 @@ long on_open(Call* call) {
   if ((flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_EXCL)) == 0)
     note_look(path, (flags & O_DIRECTORY) != 0 ? look_entries : look_content);
   if (writes || location.place >= place_scratch) become_instance();
-  location = (flags & O_TMPFILE) == O_TMPFILE ? locate_nameless_file(folder, path)
-                                              : overlay(locate(folder, path), folder, use);
+  const bool is_nameless = (flags & O_TMPFILE) == O_TMPFILE;
+  location = is_nameless ? locate_nameless_file(folder, path) : overlay(locate(folder, path), folder, use);
   if (location.is_settled) return location.result;
   struct stat status;
   const bool exists = REAL(newfstatat, folder, location.path, &status) == 0;
@@ -312,7 +312,7 @@ long on_open(Call* call) {
   object_of((int)descriptor)->value = location.log;
   if (!exists || (flags & O_TRUNC) != 0)
     report_file_event((int)descriptor, "", exists ? IN_MODIFY : IN_CREATE);
-  if (location.place == place_outside && (!exists || !S_ISCHR(status.st_mode)))
+  if (location.place == place_outside && !is_nameless && (!exists || !S_ISCHR(status.st_mode)))
     note_real_change(folder, path, !exists);
   if (!has_virtual_times(location.place)) return descriptor;
   if (!exists || (flags & O_TRUNC) != 0) stamp_file((int)descriptor, NULL, !exists);
