@@ -2,9 +2,11 @@
 
 #include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <memory>
 #include <optional>
 #include <thread>
@@ -73,6 +75,27 @@ bool write_ready_file(const std::string& path, const std::string& line) {
   std::error_code error;
   std::filesystem::rename(to_path(scratch), to_path(path), error);
   return !error;
+}
+
+// A producer with acks=0 can exit long before the cluster has read its records. The time limit is for a
+// client that keeps sending, and for a cluster that is far behind its clock.
+void read_last_input(Driver& driver) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  const auto count_input = [&driver, deadline]() -> std::optional<std::uint64_t> {
+    const auto stats = std::make_shared<std::promise<DriverStats>>();
+    std::future<DriverStats> seen = stats->get_future();
+    if (!driver.post([stats, &driver] { stats->set_value(driver.stats()); }) ||
+        seen.wait_until(deadline) != std::future_status::ready)
+      return std::nullopt;
+    const DriverStats input = seen.get();
+    return input.connections_accepted + input.received_bytes;
+  };
+  if (!count_input()) return;  // Its turn may have polled the sockets before the last input came.
+  std::optional<std::uint64_t> before;
+  for (auto now = count_input(); now && now != before; now = count_input()) {
+    if (std::chrono::steady_clock::now() >= deadline) return;
+    before = now;
+  }
 }
 
 // Looks now and then whether there is something to tell, without ever waiting for the cluster: it may be in
@@ -229,6 +252,7 @@ int serve(const ServeArguments& arguments) {
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
     // The command can still commit and leave its groups, whose members the next start would wait for.
     if (child && !arguments.data.file.empty()) child->end();
+    if (!arguments.data.file.empty() || (child && child->exit_code())) read_last_input(session.driver());
     saved = data->save(executor_of(session));
   });
   // The session has ended, so calls of the control API wait no more.

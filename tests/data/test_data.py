@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import resource
+import runpy
 import shlex
 import shutil
 import signal
@@ -362,6 +363,40 @@ class Data(Scratch):
         self.assertEqual(wavetank("serve", "--data", link, "--topic", "t", "--", "true").returncode, 0)
         self.assertEqual((link.is_symlink(), file.stat().st_mode & 0o777, file.stat().st_uid), (True, 0o600, owner))
         self.assertIn('"topic":"t"', file.read_text())
+
+
+class LastInput(Scratch):
+    COUNT = 500
+
+    @contextlib.contextmanager
+    def records_left_unread(self, cluster):
+        raw = runpy.run_path(str(ROOT / "tests/interop/raw.py"))
+        request = raw["frame"](0, 3, raw["produce_body"]("t", int(time.time() * 1000), acks=0))
+        cluster.process.send_signal(signal.SIGSTOP)
+        try:
+            os.waitpid(cluster.process.pid, os.WUNTRACED)
+            with socket.create_connection(cluster.addresses["kafka"].rsplit(":", 1), TIMEOUT_S) as link:
+                link.sendall(request * self.COUNT)
+            yield
+        finally:
+            cluster.process.send_signal(signal.SIGCONT)
+        self.assertEqual(cluster.process.wait(TIMEOUT_S), 0)
+
+    def test_data_has_all_that_was_sent_before_sigterm(self):
+        flags = ("--brokers", 1, "--topic", "t", "--data", self.folder / "data")
+        with serve(*flags) as cluster, self.records_left_unread(cluster):
+            cluster.process.terminate()
+        with serve(*flags) as cluster:
+            self.assertEqual(len(cluster.values()), self.COUNT)
+
+    def test_a_recording_has_all_that_was_sent_before_the_command_exited(self):
+        flags = ("--brokers", 1, "--topic", "t", "--record", "run.wtj", "--ready-file", "ready")
+        with serve(*flags, "--", "cat", "ready", "-", cwd=self.folder, stdin=subprocess.PIPE) as cluster, \
+                self.records_left_unread(cluster):
+            cluster.process.stdin.close()
+            time.sleep(0.3)  # The program looks for the command's exit five times a second.
+        with serve("--resume", self.folder / "run.wtj") as cluster:
+            self.assertEqual(len(cluster.values()), self.COUNT)
 
 
 class Resume(Scratch):

@@ -8,12 +8,16 @@ def text(value):
     return struct.pack(">h", len(value)) + value.encode()
 
 
+def frame(key, version, body):
+    request = struct.pack(">hhi", key, version, 7) + text("interop") + body
+    return struct.pack(">i", len(request)) + request
+
+
 def call(address, key, version, body):
     """Sends one request with a version 1 header on its own connection; the answer's body, or None when closed."""
     host, port = address.rsplit(":", 1)
-    request = struct.pack(">hhi", key, version, 7) + text("interop") + body
     with socket.create_connection((host, int(port)), timeout=30) as connection:
-        connection.sendall(struct.pack(">i", len(request)) + request)
+        connection.sendall(frame(key, version, body))
         answer = b""
         while len(answer) < 4 or len(answer) < 4 + struct.unpack(">i", answer[:4])[0]:
             more = connection.recv(65536)
@@ -66,18 +70,23 @@ def crc32c(data):
     return crc ^ 0xFFFFFFFF
 
 
+def produce_body(topic, timestamp_ms, acks, transaction=None, producer=(-1, -1, -1)):
+    """A Produce of version 3 with the record "x" for partition 0. The producer is an id, an epoch and a sequence."""
+    record = bytes([0, 0, 0, 1, 2]) + b"x" + bytes([0])  # no key, a value of one byte, no headers
+    checked = struct.pack(">hiqqqhii", 0x10 if transaction else 0, 0, timestamp_ms, timestamp_ms, *producer, 1)
+    checked += bytes([2 * len(record)]) + record
+    batch = struct.pack(">qiibI", 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
+    return ((text(transaction) if transaction else struct.pack(">h", -1)) + struct.pack(">hii", acks, 30000, 1) +
+            text(topic) + struct.pack(">iii", 1, 0, len(batch)) + batch)
+
+
 def open_transaction_unasked(coordinator, leader, transaction, topic, timestamp_ms):
     """Writes a record of a transaction to partition 0, and nobody has told the coordinator of the partition."""
     answer = call(coordinator, 22, 0, text(transaction) + struct.pack(">i", 60000))
     error, producer_id, epoch = struct.unpack(">hqh", answer[4:16])
     if error:
         raise AssertionError(f"InitProducerId {transaction}: error {error}")
-    record = bytes([0, 0, 0, 1, 2]) + b"x" + bytes([0])  # no key, a value of one byte, no headers
-    checked = struct.pack(">hiqqqhii", 0x10, 0, timestamp_ms, timestamp_ms, producer_id, epoch, 0, 1)
-    checked += bytes([2 * len(record)]) + record
-    batch = struct.pack(">qiibI", 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
-    answer = call(leader, 0, 3, text(transaction) + struct.pack(">hii", -1, 30000, 1) + text(topic) +
-                  struct.pack(">iii", 1, 0, len(batch)) + batch)
+    answer = call(leader, 0, 3, produce_body(topic, timestamp_ms, -1, transaction, (producer_id, epoch, 0)))
     error = struct.unpack(">h", answer[4 + 2 + len(topic) + 4 + 4:][:2])[0]
     if error:
         raise AssertionError(f"Produce to {topic}: error {error}")
