@@ -25,7 +25,7 @@ const wasm = (...words) => spawnSync(process.execPath, [MAIN, ...words], {encodi
 
 async function serve(t, words, launch = [process.execPath, MAIN]) {
   const child = spawn(launch[0], [...launch.slice(1), 'serve', '--exit-with-parent', ...words]);
-  const tank = {errors: '', ended: once(child, 'close').then(([code]) => code)};
+  const tank = {child, errors: '', ended: once(child, 'close').then(([code]) => code)};
   child.stderr.on('data', text => { tank.errors += text; });
   tank.stop = () => {
     child.kill();
@@ -233,6 +233,34 @@ test('data is loaded, kept across starts and locked', async t => {
     assert.equal(kcat(tank, '', '-C', '-e', '-q', '-t', 'orders'), 'a\nb\n');
     assert.equal(await tank.stop(), 0);
   }
+});
+
+test('what was sent before the end is read', async t => {
+  const COUNT = 5000;
+  const request = execFileSync('python3', ['-B', '-c', `import raw, sys
+sys.stdout.buffer.write(raw.frame(0, 3, raw.produce_body('t', ${Date.now()}, acks=0)))`], {cwd: new URL('../interop', import.meta.url)});
+  const common = ['--brokers', '1', '--topic', 't'];
+  const endings = [
+    {words: ['--data', file('last.jsonl')], end: child => child.kill(), again: [...common, '--data', file('last.jsonl')]},
+    {words: ['--record', file('last.wtj'), '--ready-file', file('last.json'), '--', 'cat', file('last.json'), '-'],
+     end: child => child.stdin.end(), again: ['--resume', file('last.wtj')]}];
+  const counts = [];
+  for (const {words, end, again} of endings) {
+    const tank = await serve(t, [...common, ...words]);
+    tank.child.kill('SIGSTOP');
+    try {
+      const socket = (await connect(tank.port(1))).on('error', () => {});
+      t.after(() => socket.destroy());
+      await new Promise(done => socket.write(Buffer.concat(Array(COUNT).fill(request)), done));
+      end(tank.child);
+      await sleep(100);  // The command exits meanwhile.
+    } finally {
+      tank.child.kill('SIGCONT');
+    }
+    assert.equal(await tank.ended, 0);
+    counts.push(kcat(await serve(t, again), '', '-C', '-e', '-q', '-t', 't', '-f', 'x').length);
+  }
+  assert.deepEqual(counts, [COUNT, COUNT]);
 });
 
 test('only one run writes a recording', async t => {

@@ -76,6 +76,8 @@ class DataFile {
     this.#warn = warn;
   }
 
+  get isClaimed() { return this.#target !== ''; }
+
   get #written() { return `${this.#target}.wavetank-new`; }
 
   /**

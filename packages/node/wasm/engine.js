@@ -63,6 +63,8 @@ function resultOrErrno(call) {
 class Engine {
   /** @type {Network | undefined} */
   network;
+  /** The number of inputs so far, such as connections, bytes that came together, and requests. */
+  inputCount = 0;
   #system;
   /** @type {any} */
   #exports;
@@ -168,6 +170,7 @@ class Engine {
 
   /** @param {() => void} call */
   #input(call) {
+    ++this.inputCount;
     this.#guarded(call);
     this.#wake();
   }

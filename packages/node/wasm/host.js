@@ -11,7 +11,8 @@ const {Worker} = require('node:worker_threads');
  */
 
 const EXIT_DIED = 7;
-const LONGEST_STOP_MS = 5000;
+// With --data, the worker may spend half of this on the last input.
+const LONGEST_STOP_MS = 10_000;
 // The module has a stack of 8 MiB for its data, and its calls need about as much again.
 const STACK_MB = 16;
 
@@ -63,14 +64,14 @@ class Run {
   unref() { this.#worker.unref(); }
 
   /** Ends a cluster, and resolves with the exit code. */
-  stop() {
+  stop({hasCommandExited = false} = {}) {
     this.#worker.ref();
-    this.#worker.postMessage('stop');
+    this.#worker.postMessage({hasCommandExited});
     return this.ended;
   }
 
   stopAndBlock() {
-    this.#worker.postMessage('stop');
+    this.#worker.postMessage({hasCommandExited: false});
     Atomics.wait(this.#hasEnded, 0, 0, LONGEST_STOP_MS);
   }
 }

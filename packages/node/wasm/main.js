@@ -102,7 +102,7 @@ function startCommand([program, ...words], {kafka, pulsar, registry, control}) {
   const ended = new Promise((resolve, reject) => {
     child = require('node:child_process').spawn(program, words, {env, stdio: 'inherit'});
     child.on('error', reject).on('exit', (code, signal) => {
-      run.stop();
+      run.stop({hasCommandExited: true});
       resolve(signal ? 128 + require('node:os').constants.signals[signal] : code ?? 0);
     });
   }).catch(error => {

@@ -2,6 +2,7 @@
 'use strict';
 const fs = require('node:fs');
 const {isIPv4} = require('node:net');
+const {setImmediate: nextTurn} = require('node:timers/promises');
 const {parentPort, workerData} = require('node:worker_threads');
 const {DataFile} = require('./data_file.js');
 const {Engine} = require('./engine.js');
@@ -9,6 +10,7 @@ const {Locks} = require('./locks.js');
 const {Sockets, listen} = require('./sockets.js');
 
 const EXIT_USAGE = 2;
+const LONGEST_LAST_READ_MS = 5000;
 const parent = /** @type {import('node:worker_threads').MessagePort} */ (parentPort);
 /** @type {Int32Array} Its one number becomes 1 when the recording is complete and temporary files are gone. */
 const hasEnded = workerData;
@@ -16,6 +18,7 @@ const hasEnded = workerData;
 let tlsEdge;
 let isStarted = false;
 const locks = new Locks();
+const dataFile = new DataFile(locks, warn);
 
 /** @type {import('./engine.js').System['verify']} The numbers are those of sim/formats/crypto/crypto.h. */
 function verify(scheme, digest, pem, data, signature) {
@@ -61,7 +64,7 @@ function stat(file) {
 }
 
 const engine = new Engine({
-  print, verify, keyType, dataFile: new DataFile(locks, warn), defer: setImmediate,
+  print, verify, keyType, dataFile, defer: setImmediate,
   sleep: ms => { Atomics.wait(hasEnded, 0, 0, ms); },
   // Node closes a worker's files and sockets when the worker ends.
   files: {
@@ -118,8 +121,25 @@ async function serve(wanted) {
   }
 }
 
-parent.on('message', (/** @type {{compiled: WebAssembly.Module, words: string[]} | 'stop'} */ message) => {
-  if (message !== 'stop') engine.run(message.compiled, message.words);
-  else if (isStarted) engine.stop();
-  else engine.exit(0);
+// A producer with acks=0 can exit long before its records are read. The time limit is for a client that keeps sending.
+async function readLastInput() {
+  const deadline = performance.now() + LONGEST_LAST_READ_MS;
+  for (let before = -1; before !== engine.inputCount && performance.now() < deadline;) {
+    before = engine.inputCount;
+    // Node polls the sockets between two turns.
+    await nextTurn();
+    await nextTurn();
+  }
+}
+
+/** @param {boolean} hasCommandExited */
+async function stop(hasCommandExited) {
+  if (!isStarted) return engine.exit(0);
+  if (hasCommandExited || dataFile.isClaimed) await readLastInput();
+  engine.stop();
+}
+
+parent.on('message', (/** @type {{compiled: WebAssembly.Module, words: string[]} | {hasCommandExited: boolean}} */ message) => {
+  if ('words' in message) engine.run(message.compiled, message.words);
+  else stop(message.hasCommandExited);
 });
