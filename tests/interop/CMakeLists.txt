@@ -82,6 +82,7 @@ if(Python3_FOUND AND TARGET wavetank)
                 pulsar_java_3_0 platformatic_kafka kafka_go kafka_tools kafka_group_tools kafka_transaction_tools
                 pulsar_tools kafka_streams restarts_50)
   label_interop(real-bugs real_bugs found_bugs)
+  label_interop(needs:wavetank_shared real_bugs)
   if(rdkafka_FOUND)
     label_interop(needs:rdk_client librdkafka librdkafka_codes)
     label_interop(needs:rdk_group_client librdkafka_groups librdkafka_codes)
