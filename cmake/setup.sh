@@ -336,7 +336,9 @@ cmd_setup() {
   if [ "$group" = extended ]; then
     conda_install "$extended_tools" python=3.14 redis-server
     conda_install "$extended_tools/gradle" --no-deps gradle  # Its dependency is a JDK, which would hide the machine's.
-    ln -sf ../gradle/bin/gradle "$extended_tools/bin/gradle"
+    # If its `bin` were on PATH, cmake would take the OpenSSL of this environment.
+    mkdir -p "$extended_tools/programs"
+    ln -sf ../bin/{python3.14,redis-server,redis-cli} ../gradle/bin/gradle "$extended_tools/programs"
   fi
   if [ "$group" = all ]; then lint_new --install || die "could not install the linters; see above"; fi
   if [ "$group" = all ] || [ "$group" = merge ]; then
