@@ -6,7 +6,8 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "harness/cli/scenario_arguments.h"
 #include "harness/core/runner/command_effects.h"
 #include "harness/host/config/key_sets.h"
@@ -23,6 +24,7 @@ struct NativeCommand {
 };
 constexpr const char* kReadsScenarios = "scenario files are read with the Protobuf library";
 constexpr std::array kNativeCommands = {
+    NativeCommand{"test", "it replaces the clock and the sockets of other processes"},
     NativeCommand{"explore", "it follows and signals the processes of your service"},
     NativeCommand{"clock", "it replaces the clock of other processes"},
     NativeCommand{"fuzz", "it forks worker processes"},
@@ -31,6 +33,7 @@ constexpr std::array kNativeCommands = {
     NativeCommand{"run", kReadsScenarios},
     NativeCommand{"explain", kReadsScenarios},
     NativeCommand{"fmt", kReadsScenarios},
+    NativeCommand{"convert", kReadsScenarios},
     NativeCommand{"judge", "it is a part of the scenario runner"}};
 constexpr const char* kNativeOnly = "Needs the native program for Linux";
 
@@ -74,19 +77,20 @@ void cli::add_skip_options(CLI::App& app, SkipArguments& out) {
   app.add_option("--exempt-process", out.exempt_processes, kNativeOnly)->needs(skip_idle);
 }
 
-void cli::add_clock_command(CLI::App& app, ClockArguments& /*out*/) {
-  app.add_subcommand("clock");
-}
+// `clock` is one of kNativeCommands, and CLI11 throws if a command is added twice.
+void cli::add_clock_command(CLI::App& /*app*/, ClockArguments& /*out*/) {}
 
-// This is called after all other commands have been added.
+// This is called after `test`, `explore`, `demo` and `dump` have been added.
 void cli::add_scenario_commands(CLI::App& app, Arguments& /*out*/) {
+  std::vector<std::string> footer = absl::StrSplit(app.get_footer(), '\n');
   for (const NativeCommand& command : kNativeCommands) {
     const auto is_it = [&command](const CLI::App* known) { return known->get_name() == command.name; };
     const std::vector<CLI::App*> known = app.get_subcommands(std::function<bool(CLI::App*)>(is_it));
     (known.empty() ? app.add_subcommand(command.name) : known.front())->description(kNativeOnly);
+    const std::string example = absl::StrCat("  wavetank ", command.name);
+    std::erase_if(footer, [&example](const std::string& line) { return line.starts_with(example); });
   }
-  app.footer(absl::StrReplaceAll(app.get_footer(),
-                                 {{"  wavetank demo\n", ""}, {"  wavetank run scenarios/\n", ""}}));
+  app.footer(absl::StrJoin(footer, "\n"));
 }
 
 Status cli::take_scenario_command(const CLI::App& /*app*/, Arguments& /*out*/) {

@@ -302,13 +302,19 @@ test('a recording is resumed, and recorded further', async t => {
 });
 
 test('what needs Linux is refused with the reason', async t => {
-  for (const words of [['explore', '--', 'true'], ['fuzz'], ['dump'], ['run', 'scenarios'], ['clock', '--', 'true'], ['serve', '--skip-idle', '--', 'true']]) {
+  const help = wasm('--help').stdout;
+  const nativeOnly = [...execFileSync(NATIVE, ['--help'], {encoding: 'utf8'}).matchAll(/^ {2}([a-z]+) {2}/gm)].map(([, name]) => name)
+    .filter(name => !['serve', 'replay', 'report', 'inspect', 'version'].includes(name));
+  assert.ok(nativeOnly.includes('test'));
+  for (const name of nativeOnly) {
+    assert.match(help, new RegExp(`^  ${name} +Needs the native program`, 'm'));
+    assert.doesNotMatch(help, new RegExp(`wavetank ${name}`));
+  }
+  for (const words of [...nativeOnly.map(name => [name]), ['test', '--', 'true'], ['serve', '--skip-idle', '--', 'true']]) {
     const {status, stderr} = wasm(...words);
     assert.equal(status, 2);
     assert.match(stderr, /needs the native program for Linux, because/);
   }
-  assert.match(wasm('--help').stdout, /explore +Needs the native program/);
-  assert.doesNotMatch(wasm('--help').stdout, /wavetank (demo|run)/);
   const tank = await serve(t, ['--security-protocol', 'SSL', '--set', 'ssl.keystore.location=/no/such/store']);
   for (const rule of [{action: 'kill_client'}, {action: 'pause_client'}, {steps: [{action: 'observe'}, {action: 'kill_client_after'}]}]) {
     const {status, text} = await tank.http('POST', '/v1/rules', {point: 'kafka.request.received', ...rule});
