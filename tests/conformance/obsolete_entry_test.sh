@@ -15,3 +15,10 @@ code=0
 "$@" >"$folder/output" 2>&1 || code=$?
 grep 'obsolete entry .no-such-case' "$folder/output"
 test "$code" = 1
+
+# A case that cannot be compared does not make its entry obsolete.
+echo '{"rows": [{"name": "unrecorded", "about": "no expectation", "steps": [{"api": "ApiVersions", "version": 0, "request": {}}]}]}' \
+  >"$folder/unrecorded.json"
+echo "| \`unrecorded\` | \`*\` | A reason. |" >"$folder/differences.md"
+"$@" >"$folder/output"
+grep '^unrecorded *not comparable' "$folder/output"

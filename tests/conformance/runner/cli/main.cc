@@ -120,6 +120,11 @@ class Report {
       if (why == nullptr) ++unexplained;
       used_.insert(why);
     }
+    // A case that ended early may not have reached the step that an entry explains.
+    for (const MeantDifference& meant : meant_.list()) {
+      if (result.outcome == Outcome::kNotComparable && matches_pattern(meant.row, row.name))
+        used_.insert(&meant);
+    }
     ++(result.outcome == Outcome::kNotComparable ? not_comparable_
        : result.outcome == Outcome::kEqual       ? equal_
        : unexplained == 0                        ? explained_
