@@ -4,16 +4,21 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <tuple>
 
 #include "harness/core/timeline/text.h"
 
 namespace wt::harness::oracle {
 namespace {
 
-std::string value_in_quotes(const WrittenRecord& record) {
+std::string bytes_in_quotes(const std::optional<std::string>& value) {
   constexpr std::size_t kMostShown_bytes = 60;
-  return record.value ? "'" + printable(shortened(record.readable_value(), kMostShown_bytes)) + "'"
-                      : "a tombstone";
+  return value ? "'" + shortened(*value, kMostShown_bytes) + "'" : "a tombstone";
+}
+
+std::string value_in_quotes(const WrittenRecord& record) {
+  return printable(bytes_in_quotes(record.value ? record.readable_value() : record.value));
 }
 
 std::string partition_name(const RecordPosition& at) {
@@ -94,6 +99,37 @@ std::optional<Anomaly> find_lost_write(const History& history, const std::string
                        client_of(history.requests[record.request.value()]) +
                        " was acknowledged and is not in " + partition_name(record.at) + ".",
                    topic};
+  }
+  return std::nullopt;
+}
+
+std::vector<Anomaly> find_dropped_writes(const History& history) {
+  std::vector<Anomaly> found;
+  for (const WrittenRecord& record : history.records) {
+    if (record.state != WriteState::dropped) continue;
+    found.push_back({clients::AnomalyKind::lost,
+                     absl::StrCat(partition_name(record.at), " lacks ", bytes_in_quotes(record.value),
+                                  ", which was sent with acks=0."),
+                     record.at.topic});
+  }
+  return found;
+}
+
+std::optional<Anomaly> find_duplicate(const std::vector<WrittenRecord>& log) {
+  const auto by_content = [](const WrittenRecord* one, const WrittenRecord* other) {
+    return std::tie(one->key, one->value) < std::tie(other->key, other->value);
+  };
+  std::set<const WrittenRecord*, decltype(by_content)> seen(
+      by_content);  // pointer-key-ok: The order is by content.
+  for (const WrittenRecord& record : log) {
+    if (!record.value) continue;
+    const WrittenRecord& first = **seen.insert(&record).first;
+    if (&first == &record) continue;
+    return Anomaly{clients::AnomalyKind::duplicate,
+                   absl::StrCat(bytes_in_quotes(record.value), " is in ", partition_name(first.at),
+                                " at offset ", first.at.offset, " and again in ", partition_name(record.at),
+                                " at ", record.at.offset, "."),
+                   record.at.topic};
   }
   return std::nullopt;
 }

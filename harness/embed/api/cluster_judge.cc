@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 
 #include "harness/check/oracle/anomalies.h"
 #include "harness/check/oracle/habits.h"
@@ -19,11 +18,6 @@ namespace {
 using wt::clients::AnomalyKind;
 namespace traffic = wt::harness::traffic;
 
-std::string judged_value(const std::optional<std::string>& value) {
-  constexpr std::size_t kMaxShown_bytes = 60;
-  return value ? "'" + wt::harness::shortened(*value, kMaxShown_bytes) + "'" : "a tombstone";
-}
-
 class TrafficJudge {
  public:
   TrafficJudge(Cluster& cluster, const traffic::History& history) : cluster_(cluster), history_(history) {}
@@ -36,7 +30,8 @@ class TrafficJudge {
       if (request.writes() || request.reads()) used.insert(request.topics.begin(), request.topics.end());
     }
     if (used.empty()) verdict_.not_judged.emplace_back("No client has written or read a topic.");
-    check_dropped_writes();
+    for (const auto& found : wt::harness::oracle::find_dropped_writes(history_))
+      add(found.kind, found.topic, found.what);
     check_clients();
     std::set<std::string> topics(exactly_once.begin(), exactly_once.end());
     for (const std::string& topic : cluster_.topics()) {
@@ -56,16 +51,6 @@ class TrafficJudge {
       verdict_.anomalies.push_back({check_name(kind), topic, wt::harness::printable(message)});
   }
 
-  // The history checker expects only acknowledged records.
-  void check_dropped_writes() {
-    for (const traffic::WrittenRecord& record : history_.records) {
-      if (record.state != traffic::WriteState::dropped) continue;
-      add(AnomalyKind::lost, record.at.topic,
-          absl::StrCat(record.at.topic, "-", record.at.partition, " lacks ", judged_value(record.value),
-                       ", which was sent with acks=0."));
-    }
-  }
-
   void check_clients() {
     wt::harness::oracle::RoleOverrides everybody;
     everybody.target = {"*"};
@@ -77,47 +62,30 @@ class TrafficJudge {
   }
 
   void check_log(const std::string& topic, bool is_exactly_once) {
-    std::vector<TopicRecord> log;
+    std::vector<traffic::WrittenRecord> log;
     try {
-      log = cluster_.records(topic);
+      for (TopicRecord& record : cluster_.records(topic)) {
+        log.emplace_back().at = {topic, record.partition, record.offset};
+        log.back().key = std::move(record.key);
+        log.back().value = std::move(record.value);
+      }
     } catch (const Error& error) {
       verdict_.not_judged.push_back("The topic " + topic + " cannot be read. " + error.what());
     }
-    check_duplicates(topic, log, is_exactly_once);
+    // Only the test knows whether equal records are intended.
+    const auto duplicate = wt::harness::oracle::find_duplicate(log);
+    if (duplicate && is_exactly_once) add(duplicate->kind, topic, duplicate->what);
+    if (duplicate && !is_exactly_once) verdict_.warnings.push_back(duplicate->what);
     check_traffic(topic, log);
   }
 
-  // Only the test knows whether equal records are intended.
-  void check_duplicates(const std::string& topic, const std::vector<TopicRecord>& log, bool is_exactly_once) {
-    const auto by_content = [](const TopicRecord* one, const TopicRecord* other) {
-      return std::tie(one->key, one->value) < std::tie(other->key, other->value);
-    };
-    std::set<const TopicRecord*, decltype(by_content)> seen(
-        by_content);  // pointer-key-ok: The order is by content.
-    for (const TopicRecord& record : log) {
-      if (!record.value) continue;
-      const TopicRecord& first = **seen.insert(&record).first;
-      if (&first == &record) continue;
-      const std::string message = absl::StrCat(judged_value(record.value), " is in ", topic, "-",
-                                               first.partition, " at offset ", first.offset, " and again in ",
-                                               topic, "-", record.partition, " at ", record.offset, ".");
-      return is_exactly_once ? add(AnomalyKind::duplicate, topic, message)
-                             : verdict_.warnings.push_back(message);
-    }
-  }
-
-  void check_traffic(const std::string& topic, const std::vector<TopicRecord>& log) {
-    std::vector<traffic::WrittenRecord> stored;
-    for (const TopicRecord& record : log) {
-      stored.emplace_back().at = {topic, record.partition, record.offset};
-      stored.back().value = record.value;
-    }
+  void check_traffic(const std::string& topic, const std::vector<traffic::WrittenRecord>& log) {
     const auto reads_it = [&topic](const traffic::ClientRequest&, const std::string& read) {
       return read == topic;
     };
     for (const auto& found : {wt::harness::oracle::find_lost_write(history_, topic),
                               wt::harness::oracle::find_aborted_read(history_, reads_it),
-                              wt::harness::oracle::find_unseen(history_, topic, stored)}) {
+                              wt::harness::oracle::find_unseen(history_, topic, log)}) {
       if (found) add(found->kind, topic, found->what);
     }
   }

@@ -80,4 +80,25 @@ TEST_CASE("explore's name of a verdict and its former one select the same check"
   CHECK(check_id("liveness.step") == "liveness.step");
 }
 
+TEST_CASE("a write with acks=0 that has not reached the log is lost") {
+  History history;
+  history.records = {{.at = {"orders", 1, 0}, .value = "a"}, {.at = {"orders", 1, -1}, .value = "b"}};
+  CHECK(find_dropped_writes(history).empty());
+  history.records.back().state = WriteState::dropped;
+  const std::vector<Anomaly> found = find_dropped_writes(history);
+  REQUIRE(found.size() == 1);
+  CHECK(found.front().kind == clients::AnomalyKind::lost);
+  CHECK(found.front().what == "orders-1 lacks 'b', which was sent with acks=0.");
+}
+
+TEST_CASE("a duplicate has the same key and value, and is no tombstone") {
+  std::vector<WrittenRecord> log = {{.at = {"orders", 0, 0}, .key = "k", .value = "a"},
+                                    {.at = {"orders", 0, 1}, .key = "other", .value = "a"},
+                                    {.at = {"orders", 0, 2}, .key = "k"},
+                                    {.at = {"orders", 0, 3}, .key = "k"}};
+  CHECK_FALSE(find_duplicate(log));
+  log.push_back({.at = {"orders", 1, 7}, .key = "k", .value = "a"});
+  CHECK(find_duplicate(log).value().what == "'a' is in orders-0 at offset 0 and again in orders-1 at 7.");
+}
+
 }  // namespace wt::harness::oracle::anomalies_test
