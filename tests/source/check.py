@@ -38,7 +38,7 @@ def listed_files(root):
 
 def check_source(source):
     """Findings of one file as (line, rule, message); its path is relative to the root and picks the rules."""
-    findings = list(files.check(source))
+    findings = [*files.check(source), *layers.check_group(source)]
     if source.is_cpp or source.is_c:
         findings += layers.check(source)
     if source.is_cpp:

@@ -28,6 +28,8 @@ ROWS = [
     ("harness/process/shim/a.c", "layers", 1, '#include "harness/search/b.h"\n', '#include "harness/process/shim/b.h"\n'),
     ("harness/process/shim/x/a.c", "layers", 1, '#include "../../supervisor/b.h"\n', '#include "../b.h"\n'),
     ("harness/novel/a.cc", "layers", 1, "#include <vector>\n", "// layers-ok: It has no place yet.\n"),
+    ("harness/novel/a.py", "layers", 1, "import os\n", "# // layers-ok: It has no place yet.\n"),
+    ("harness/core/journal/a.cc", "layers", 1, '#include "harness/core/journal/../../cli/b.h"\n', "#include <vector>\n"),
     ("harness/a.cc", "layers", 1, "#include <vector>\n", "// layers-ok: It has no place yet.\n"),
     ("harness/cli/a.cc", "layers", 1, '#include "harness/b.h"\n', '#include "harness/search/b.h"\n'),
     ("harness/cli/a.cc", "layers", 1, '#include "harness/novel/b.h"\n', '#include "wavetank/cluster.h"\n'),

@@ -30,6 +30,7 @@ GROUPS = {
     "cli": ["launch", "", "linux", "program", "refusals"],
     "wasm": [""],
 }
+MAX_GROUPS = 12
 HARNESS = [f"{group}/{folder}".rstrip("/") for group, folders in GROUPS.items() for folder in folders]
 HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
 BELOW_THE_API = HARNESS[:HARNESS.index("embed/api")]
@@ -137,6 +138,13 @@ def _check_public(path, quote, name):
     return "a public header includes only standard and public headers; hide the rest behind the pimpl"
 
 
+def check_group(source):
+    """This holds for files of every language."""
+    parts = source.path.split("/")
+    if parts[0] == "harness" and len(parts) > 2 and parts[1] not in list(GROUPS)[:MAX_GROUPS]:
+        yield 1, "layers", f"harness/ has at most {MAX_GROUPS} groups, which GROUPS names; put this file into one of them"
+
+
 def check(source):
     layer = _layer(source.path)
     if layer is None:
@@ -159,5 +167,5 @@ def check(source):
                 yield line, "portable", f"includes {name}: {problem}"
         if message:
             yield line, "layers", f"includes {name}: {message}"
-        elif quote == '"' and name.startswith(("../", "./")):
+        elif quote == '"' and (name.startswith(("../", "./")) or "/../" in name):
             yield line, "layers", f"includes {name}: write the path from the root of the repository"
