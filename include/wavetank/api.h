@@ -2701,7 +2701,7 @@ struct RuleState {
   std::string point{};
   // The action.
   std::string action{};
-  // How often a process passed the point and matched the filters.
+  // The number of occurrences, whether or not the rule acted.
   std::int64_t passes{};
   // How often the rule acted.
   std::int64_t hits{};

@@ -1851,7 +1851,7 @@ export interface RuleState {
   point: string;
   /** The action. */
   action: string;
-  /** How often a process passed the point and matched the filters. */
+  /** The number of occurrences, whether or not the rule acted. */
   passes: number;
   /** How often the rule acted. */
   hits: number;

@@ -3007,7 +3007,7 @@ type RuleState struct {
 	// The action.
 	Action string `json:"action"`
 
-	// How often a process passed the point and matched the filters.
+	// The number of occurrences, whether or not the rule acted.
 	Passes int64 `json:"passes"`
 
 	// How often the rule acted.

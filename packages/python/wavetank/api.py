@@ -926,7 +926,7 @@ class _RuleStateRequired(TypedDict):
     point: str
     # The action.
     action: str
-    # How often a process passed the point and matched the filters.
+    # The number of occurrences, whether or not the rule acted.
     passes: int
     # How often the rule acted.
     hits: int

@@ -164,7 +164,7 @@ void RuleState::describe(Table& table) {
   table.field("rule", rule, "The id of the rule.");
   table.field("point", point, "The fault point.");
   table.field("action", action, "The action.");
-  table.field("passes", passes, "How often a process passed the point and matched the filters.");
+  table.field("passes", passes, "The number of occurrences, whether or not the rule acted.");
   table.field("hits", hits, "How often the rule acted.");
   table.field("holding", holding, "How many requests or steps the rule holds now.");
   table.field("left", left, "How many hits remain. It is absent for a rule that always acts.");

@@ -4774,7 +4774,7 @@ public final class Api {
       return get("action", ApiObject::asString);
     }
 
-    /** How often a process passed the point and matched the filters. */
+    /** The number of occurrences, whether or not the rule acted. */
     public long passes() {
       return get("passes", ApiObject::asLong);
     }
