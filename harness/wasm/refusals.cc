@@ -24,7 +24,7 @@ struct NativeCommand {
 };
 constexpr const char* kReadsScenarios = "scenario files are read with the Protobuf library";
 constexpr std::array kNativeCommands = {
-    NativeCommand{"test", "it replaces the clock and the sockets of other processes"},
+    NativeCommand{"test", "it traps the system calls of your command"},
     NativeCommand{"explore", "it follows and signals the processes of your service"},
     NativeCommand{"clock", "it replaces the clock of other processes"},
     NativeCommand{"fuzz", "it forks worker processes"},

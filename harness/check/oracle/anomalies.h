@@ -24,8 +24,7 @@ std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& 
 std::optional<Anomaly> find_redelivery_to_test(const History& history, const Roles& roles, TimeNs from_ns);
 // A replicated log has lost a record that it had acknowledged.
 std::optional<Anomaly> find_lost_write(const History& history, const std::string& topic);
-// Records that were sent with acks=0 never reached the log. The history checker expects only acknowledged
-// ones.
+// A record that was sent with acks=0 is not in the log. The history checker expects only acknowledged ones.
 std::vector<Anomaly> find_dropped_writes(const History& history);
 // Two records of a topic's log have the same key and the same value. Tombstones may repeat.
 std::optional<Anomaly> find_duplicate(const std::vector<WrittenRecord>& log);
