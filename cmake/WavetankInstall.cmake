@@ -17,7 +17,7 @@ include(CMakePackageConfigHelpers)
 set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
 
 # Programs that were linked against these and use only the C interface keep running (docs/reference/releases.md).
-set(WT_FORMER_SOVERSIONS 0.1 0.2 0.3 0.4 0.5 0.6 0.7)
+set(WT_FORMER_SOVERSIONS 0.1 0.2 0.3 0.4 0.5 0.6 0.7 0.8)
 
 # wt_install_pkg_config(name description component [EXCLUDE_FROM_ALL]): the file <name>.pc for lib<name>.so.
 function(wt_install_pkg_config name description component)

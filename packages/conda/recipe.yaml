@@ -1,6 +1,6 @@
 # The program and the libraries as a conda package. `./dev conda` builds it with rattler-build.
 context:
-  version: 0.8.0
+  version: 0.9.0
 
 package:
   name: wavetank

@@ -15,7 +15,7 @@
 #ifdef __clang_analyzer__
 #ifndef WT_FORMER_SONAME
 #define WT_FORMER_SONAME "libwavetank.so.0.1"
-#define WT_RELEASE "0.8.0"
+#define WT_RELEASE "0.9.0"
 #endif
 #endif
 
