@@ -6,64 +6,49 @@ on:
   push:
     branches: [main]
     tags: ["v*"]
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
-  tasks:
+  merge:
+    uses: ./.github/workflows/group.yml
+    with:
+      group: merge
+
+  plan:
+    if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04
     outputs:
-      names: ${{ steps.list.outputs.names }}
+      scope: ${{ steps.plan.outputs.scope }}
+      groups: ${{ steps.plan.outputs.groups }}
     steps:
       - uses: actions/checkout@v7
-      - id: list
+      - id: plan
         shell: bash
         run: |
-          names=$(.ci/run --list | jq -c 'if env.GITHUB_REF_TYPE == "tag" then . + ["assets"] else . end')
-          if [ "$GITHUB_EVENT_NAME" = pull_request ]; then names='["merge"]'; fi
-          echo "names=$names" >>"$GITHUB_OUTPUT"
+          scope=all
+          if [ "$GITHUB_EVENT_NAME $GITHUB_REF_TYPE" = "push branch" ]; then scope=push; fi
+          groups=$(.ci/run --list-groups "$scope" | sed 's/"merge", //')
+          if [ "$GITHUB_REF_TYPE" = tag ]; then groups="${groups%]}, \"assets\"]"; fi
+          printf 'scope=%s\ngroups=%s\n' "$scope" "$groups" >>"$GITHUB_OUTPUT"
 
-  build:
-    needs: tasks
+  groups:
+    needs: [merge, plan]
     strategy:
       fail-fast: false
       matrix:
-        task: ${{ fromJSON(needs.tasks.outputs.names) }}
-    runs-on: ubuntu-24.04
-    container:
-      image: debian:12
-      # The tests use namespaces and fixed addresses, and need a process that reaps orphans.
-      options: --privileged --init
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2
-      - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0
-      - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/setup-go@v7
-        with:
-          go-version: stable
-          cache: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
-      - if: matrix.task != 'assets'
-        run: .ci/run ${{ matrix.task }}
-      - if: matrix.task == 'assets'
-        run: ./dev release --assets "$GITHUB_REF_NAME"
-      - if: matrix.task == 'assets'
-        uses: actions/upload-artifact@v7
-        with:
-          name: assets
-          path: dist/assets
-          if-no-files-found: error
+        group: ${{ fromJSON(needs.plan.outputs.groups) }}
+    uses: ./.github/workflows/group.yml
+    with:
+      group: ${{ matrix.group }}
 
   arm:
-    if: github.event_name != 'pull_request'
+    needs: plan
+    if: needs.plan.outputs.scope == 'all'
     runs-on: ubuntu-24.04-arm
     container:
       image: debian:12
@@ -80,14 +65,16 @@ jobs:
       - run: ./dev test -L '^merge$' -R '^(process|machine|deterministic)\.' -E seccomp
 
   ubuntu:
-    if: github.event_name != 'pull_request'
+    needs: plan
+    if: needs.plan.outputs.scope == 'all'
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
       - run: python3 -B tests/install/follow.py readme --here
 
   fedora:
-    if: github.event_name != 'pull_request'
+    needs: plan
+    if: needs.plan.outputs.scope == 'all'
     runs-on: ubuntu-24.04
     container:
       image: fedora:latest
@@ -99,7 +86,8 @@ jobs:
       - run: python3 -B tests/install/follow.py readme --here
 
   macos:
-    if: github.event_name != 'pull_request'
+    needs: plan
+    if: needs.plan.outputs.scope == 'all'
     runs-on: macos-latest
     steps:
       - uses: actions/checkout@v7
@@ -111,7 +99,8 @@ jobs:
       - run: python3 -m venv build/venv && build/venv/bin/pip install . && build/venv/bin/wavetank demo --once
 
   windows:
-    if: github.event_name != 'pull_request'
+    needs: plan
+    if: needs.plan.outputs.scope == 'all'
     runs-on: windows-latest
     defaults:
       run:
@@ -129,7 +118,7 @@ jobs:
 
   smoke:
     if: github.ref_type == 'tag'
-    needs: build
+    needs: groups
     strategy:
       matrix:
         os: [macos-latest, windows-latest]

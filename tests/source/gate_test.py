@@ -48,6 +48,7 @@ class Gate(Scratch):
         for tool in ("dpkg-query", "cmake", "go", "node", "javac"):
             self.write(f"build/{tool}", "#!/bin/sh\n")
         (self.root / "build/python3").symlink_to(sys.executable)
+        self.write("tools/ci/hashes.py")
         self.write("dev", DEV)
         self.write(".gitignore", "build\n")
         subprocess.run(["git", "init", "-q"], cwd=self.root, check=True)
@@ -65,6 +66,15 @@ class Gate(Scratch):
         after = self.calls("--full")
         self.assertIn("test", before)
         self.assertEqual(before[:-1] + after, self.calls("--full", "--again"))
+
+    def test_without_arguments_only_the_merge_check_runs(self):
+        self.assertEqual(self.calls(),
+                         ["build dev wavetank", "test", "test -L ^merge$", "package --quick --check python", "lint"])
+        self.assertEqual(self.last_line, "10 passed, 0 failed")
+        self.calls("--again", FAIL="lint", code=1)
+
+    def test_a_group_runs_its_parts(self):
+        self.assertEqual(self.calls("--group", "optimised"), self.calls("--again", "release-preset", "optimised"))
 
     def test_a_failure_counts_and_is_not_remembered(self):
         self.calls("compilers", FAIL="build", code=1)

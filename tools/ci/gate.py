@@ -15,7 +15,7 @@ import sys
 import time
 from pathlib import Path
 
-from parts import PARTS, Part
+from parts import GROUPS, PARTS, PUSH_GROUPS, Part
 
 _COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 _VERSIONS = """dpkg-query -W clang-19 clang-tidy-22 g++-12 libc6 libabsl-dev libboost1.81-dev librdkafka-dev libssl-dev
@@ -120,20 +120,38 @@ def summarise(results: list[Result]) -> int:
     return 1 if failed else 0
 
 
-def main() -> int:
-    table = "".join(f"  {name:19}{part.summary}\n" for name, part in PARTS.items())
+def parse_arguments() -> argparse.Namespace:
+    table = "".join(f"  {group}:\n" + "".join(f"    {name:19}{PARTS[name].summary}\n" for name in names)
+                    for group, names in GROUPS.items())
     parser = argparse.ArgumentParser(
         prog=".ci/run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog=f"parts:\n{table}\nexamples:\n  .ci/run\n  .ci/run searches sanitize-explore\n  .ci/run --full")
+        epilog=f"groups and their parts:\n{table}\nexamples:\n  .ci/run\n  .ci/run searches sanitize-explore\n"
+               "  .ci/run --group sanitizers\n  .ci/run --full")
     parser.add_argument("parts", nargs="*", metavar="PART", help="the default is merge")
+    parser.add_argument("--group", choices=GROUPS, metavar="GROUP", help="run the parts that share these builds")
     parser.add_argument("--full", action="store_true", help="run all parts")
     parser.add_argument("--again", action="store_true", help="forget the passes of these parts first")
     parser.add_argument("--list", action="store_true", help="print the names of the parts as JSON")
+    parser.add_argument("--list-groups", choices=("push", "all"), help="print the names of these groups as JSON")
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.parts) - set(PARTS):
         parser.error(f"there is no part '{min(unknown)}'; the parts are {', '.join(PARTS)}")
-    if arguments.full and arguments.parts:
+    if arguments.full and (arguments.parts or arguments.group):
         parser.error("--full runs all parts, so name none")
+    return arguments
+
+
+def chosen_parts(arguments: argparse.Namespace) -> list[str]:
+    if arguments.full:
+        return [name for names in GROUPS.values() for name in names]
+    return [*GROUPS.get(arguments.group, ()), *arguments.parts] or ["merge"]
+
+
+def main() -> int:
+    arguments = parse_arguments()
+    if arguments.list_groups:
+        print(json.dumps(list(PUSH_GROUPS if arguments.list_groups == "push" else GROUPS)))
+        return 0
     if arguments.list:
         print(json.dumps(list(PARTS)))
         return 0
@@ -144,7 +162,7 @@ def main() -> int:
     for weakening in ("WT_LINT_BASE", "WT_EXTEND_SURFACE", "WT_UPDATE_DOCS"):
         os.environ.pop(weakening, None)
     folder = Path(os.environ.get("WT_BUILD_ROOT") or "build", "passed")
-    stamps = {name: folder / f"{name}.json" for name in (PARTS if arguments.full else arguments.parts or ["merge"])}
+    stamps = {name: folder / f"{name}.json" for name in chosen_parts(arguments)}
     for stamp in stamps.values() if arguments.again else ():
         stamp.unlink(missing_ok=True)
     try:

@@ -41,6 +41,8 @@ _SEARCHES = r"explore|^unit\.(search|process|check\.oracle)"
 _UNITS = r"^(unit|property)\."
 _SIMULATION = r"^(scenario|conformance|fuzz|sanitizers)\."
 _PACKAGES = ("./dev package --quick",)
+_BUILD_ROOT = '"${WT_BUILD_ROOT:-build}"'
+_PROGRAM = f"{_BUILD_ROOT}/dev/bin/wavetank"
 _RELEASED = "python3 -B tests/compat/released_programs.py"
 _IN_MODULE = "--against sockets --program node \"$(printf '%s\\n' dist/wavetank-*-wasm | sort -V | tail -n 1)/main.js\""
 
@@ -76,6 +78,13 @@ PARTS = {
                      preparations=_PACKAGES, reads=("docs/reference/releases.md",)),
     "released-examples": Part("The examples of every release", (f"{_RELEASED} examples",),
                               preparations=_PACKAGES, reads=("docs/reference/releases.md",)),
+    "optimised": Part("The packages that users get, with their own checks and the development build's trace hashes",
+                      (f"WT_REFERENCE={_PROGRAM} ./dev package --check",),
+                      preparations=("./dev build dev wavetank",), ignores=_CATCH_TESTS),
+    "release-preset": Part("The optimised build with g++, and its trace hashes",
+                           (f"python3 -B tools/ci/hashes.py scenarios {_PROGRAM} {_BUILD_ROOT}/release/bin/wavetank",),
+                           preparations=("./dev build dev wavetank", "./dev build release")),
+    "threads": Part("The library under ThreadSanitizer, used from several threads", ("./dev threads",)),
     "toolchain": Part("The newest compiler and libraries", ("./dev current",), ignores=_NOT_BUILT),
     "debian-13": Part("The README, followed by an ordinary user in a minimal Debian 13",
                       ("python3 -B tests/install/follow.py readme",), setup="./dev setup chroot", ignores=_NOT_BUILT,
@@ -96,3 +105,17 @@ PARTS = {
     "lint": Part("The linters on all new files, and on planted mistakes",
                  ("./dev lint --all", "./dev lint --self-test"), ignores=("*.md", "tools/lint/passed.txt")),
 }
+
+# The parts that need the same builds. The workflow runs each group on one machine, and `--full` keeps this order.
+PUSH_GROUPS = {
+    "merge": ("merge",),
+    "dev": ("sweeps", "searches", "runtimes", "seccomp", "real-bugs", "packages", "pages", "releases", "wasm"),
+    "sanitizers": ("sanitize-sim", "sanitize-units", "sanitize-explore", "sanitize-harness", "compilers", "replays",
+                   "clients", "more-clients"),
+    "optimised": ("release-preset", "optimised"),
+    "threads": ("threads",),
+    "lint": ("lint",),
+}
+# The workflow runs these only weekly and for a release.
+WEEKLY_GROUPS = {name: (name,) for name in ("released-examples", "toolchain", "debian-13", "windows", "macos", "arm")}
+GROUPS = PUSH_GROUPS | WEEKLY_GROUPS

@@ -1,5 +1,5 @@
 # A user's project that compiles Wavetank through FetchContent, with ThreadSanitizer among its own flags. It takes
-# minutes, so it is not part of the suite: `./dev threads` builds and runs it.
+# minutes, so CTest does not run it. `./dev threads` and `.ci/run threads` do.
 cmake_minimum_required(VERSION 3.25)
 project(wavetank_fetched LANGUAGES CXX)
 

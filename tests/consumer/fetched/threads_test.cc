@@ -181,6 +181,7 @@ TEST(Threads, OtherThreadsCallAClusterThatItsCallerDrives) {
   wavetank::Options options;
   options.drive = wavetank::Drive::caller;
   Cluster sim(options);
+  sim.track_requests();
   auto others = std::async(std::launch::async, [&] {
     run_together({[&](int round) { use_a_topic(sim, "orders-" + std::to_string(round)); },
                   [&](int) { look_at_everything(sim); },
