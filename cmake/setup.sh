@@ -115,7 +115,7 @@ toolchain_packages() {
   packages_of go:golang-go node:nodejs npm:npm javac:default-jdk-headless mvn:maven make:make
   command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || echo postgresql
   [ "$1" = all ] || return 0
-  packages_of cargo:cargo-web
+  packages_of cargo:cargo-web doxygen:doxygen
   command -v chromium chromium-browser google-chrome google-chrome-stable >/dev/null || echo chromium
 }
 
@@ -312,7 +312,7 @@ setup_group() {
     chroot) groups="" wanted="debootstrap debian-archive-keyring" ;;
     bench) wanted+=" valgrind" ;;
     profile) wanted+=" libclang-rt-19-dev llvm-19" ;;
-    docs) groups="" wanted="python3 python3-venv" ;;
+    docs) groups="" wanted="python3 python3-venv doxygen" ;;
     clang) wanted+=" $packages_clang" ;;
     merge | all) wanted+=" $packages_clang $(toolchain_packages "$group")" ;;
     *) die "setup knows the groups build, test, clang, merge, all, extended, chroot, bench, profile, package, docs, aarch64, arm, wasm and ports, not '$group'" ;;

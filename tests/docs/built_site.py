@@ -28,7 +28,8 @@ class Site(unittest.TestCase):
 
     def test_the_search_finds_the_pages_of_a_word(self):
         self.open("index.html")
-        for word, name in (("zombie", "fencing.html"), ("LSO", "transactions.html"), ("unclean", "replication.html")):
+        for word, name in (("zombie", "fencing.html"), ("LSO", "transactions.html"), ("unclean", "replication.html"),
+                           ("tls_ca_file", "cluster.html"), ("waiting_report", "cluster.html")):
             with self.subTest(word):
                 self.search(word)
                 marked = f"/^{word}/i.test(document.querySelector('.md-search-result mark')?.textContent)"

@@ -2,7 +2,8 @@
 """Builds the manual into a site that works without a network. `./dev docs` runs this.
 
 The Markdown is written to be read in the repository, so a copy of it is adapted first: the README becomes the home
-page, folded samples become tabs, and each linked file outside docs/ becomes a page below source/."""
+page, folded samples become tabs, a public header becomes its page of the C++ reference, and any other linked file
+outside docs/ becomes a page below source/."""
 from __future__ import annotations
 
 import argparse
@@ -13,6 +14,9 @@ import shutil
 import subprocess
 import sys
 import textwrap
+
+import cpp_reference
+from cpp_entries import HEADERS
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -35,6 +39,8 @@ def place_of(path: pathlib.Path) -> str:
     """Returns the path in the site's sources for a file of the repository."""
     if DOCS in path.parents:
         return str(path.relative_to(DOCS))
+    if HEADERS in path.parents:
+        return cpp_reference.page_of(path.relative_to(HEADERS).as_posix())
     return RENAMED.get(path) or f"source/{path.relative_to(ROOT)}{'' if path.suffix == '.md' else '.md'}"
 
 
@@ -77,6 +83,10 @@ def prepare(folder: pathlib.Path) -> None:
     shutil.copytree(DOCS / "pictures", pages / "pictures")
     shutil.copy(HERE / "iframe-worker.js", pages)
     shutil.copy(HERE / "manual.css", pages)
+    reference, navigation = cpp_reference.render()
+    (pages / cpp_reference.FOLDER).mkdir(parents=True)
+    for place, text in reference.items():
+        (pages / place).write_text(text, encoding="utf-8")
     waiting = [*RENAMED, *DOCS.rglob("*.md")]
     while waiting:
         page = waiting.pop()
@@ -86,6 +96,8 @@ def prepare(folder: pathlib.Path) -> None:
             copy.parent.mkdir(parents=True, exist_ok=True)
             copy.write_text(adapted(page, waiting), encoding="utf-8")
     config = (HERE / "mkdocs.yml").read_text(encoding="utf-8")
+    config = re.sub(r"(?m)^( *)- .*: reference/cpp-classes\.md\n",
+                    lambda line: line[0] + textwrap.indent(navigation, line[1]), config)
     if PLAYGROUND.exists():
         (pages / "playground.md").write_text(NOT_SEARCHED, encoding="utf-8")  # main() replaces its page.
         config += "  - Playground: playground.md\n"
@@ -111,8 +123,8 @@ def main() -> int:
     build = parser.parse_args().build.resolve()
     sources = build / "site-sources"
     shutil.rmtree(sources, ignore_errors=True)
-    prepare(sources)
     try:
+        prepare(sources)
         subprocess.run([installed_mkdocs(build / "site-tools"), "build", "--strict", "--config-file",
                         sources / "mkdocs.yml", "--site-dir", build / "site"], check=True,
                        env={**os.environ, "NO_MKDOCS_2_WARNING": "1"})

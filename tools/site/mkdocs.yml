@@ -1,4 +1,4 @@
-# build.py copies this file next to the pages that it has prepared.
+# build.py copies this file next to the pages that it has prepared, and lists the C++ reference below cpp-classes.md.
 site_name: Wavetank
 use_directory_urls: false
 not_in_nav: |
@@ -99,6 +99,7 @@ nav:
   - Reference:
       - Glossary: reference/glossary.md
       - Supported systems: reference/systems.md
+      - Which C++ class to use: reference/cpp-classes.md
       - Controlling a cluster:
           - Fixtures: reference/fixtures.md
           - Configuration: reference/configuration.md
