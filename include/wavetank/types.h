@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "wavetank/bound_members.h"
+#include "wavetank/standard_library.h"
 
 #ifndef WAVETANK_API  // The build of the DLL defines it.
 #define WAVETANK_API __attribute__((visibility("default")))

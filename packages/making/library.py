@@ -4,6 +4,7 @@ program."""
 import pathlib
 import shlex
 import shutil
+import sys
 import tarfile
 
 from .elf import C_LIBRARY, CPP_RUNTIME, check_portable, needed
@@ -31,6 +32,8 @@ def assemble(place: Place, prefix: pathlib.Path) -> None:
     library = next(prefix.rglob("libwavetank.so"))
     if "$ORIGIN/wavetank" not in run("readelf", "--dynamic", library):
         return  # The ordinary library uses those of the machine.
+    # This library's flags are known, so the compiler can name a misfit in plain words.
+    shutil.copy(place.root / "packages/making/standard_library.h", prefix / "include/wavetank")
     private = library.parent / "wavetank"
     private.mkdir()
     for name in needed(library) - SYSTEM:
@@ -88,3 +91,5 @@ def check(place: Place) -> None:
     try_program("gcc", "main.c", *pkg_config(folder, "wavetank-c"))
     for layout in sorted((place.root / "tests/compat/layouts").iterdir()):
         try_program("gcc", "main.c", f"-I{root}/opt/include", former_stand_in(place, root, layout.stem))
+    if not place.architecture.is_foreign:
+        run(sys.executable, "-B", place.root / "tests/consumer/sanitized/test_sanitized.py", root / "opt", limit=900)

@@ -31,6 +31,11 @@ add_test(NAME consumer.warnings COMMAND_EXPAND_LISTS COMMAND ${Python3_EXECUTABL
          "$<TARGET_PROPERTY:Catch2::Catch2,INTERFACE_INCLUDE_DIRECTORIES>")
 set_tests_properties(consumer.warnings PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries" TIMEOUT 900 SKIP_RETURN_CODE 77)
 
+add_test(NAME consumer.sanitized COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/sanitized/test_sanitized.py
+         ${CMAKE_BINARY_DIR}/consumer/prefix)
+set_tests_properties(consumer.sanitized PROPERTIES LABELS "packages;needs:wavetank_libraries"
+                     TIMEOUT 900 FIXTURES_REQUIRED installed)
+
 add_test(NAME consumer.subproject COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_subproject.py)
 set_tests_properties(consumer.subproject PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries"
                      TIMEOUT 600 ENVIRONMENT CMAKE=${CMAKE_COMMAND})

@@ -13,10 +13,10 @@
 #pragma once
 
 #include <atomic>
-#include <future>
 #include <limits>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "harness/core/runner/runner.h"
+#include "harness/host/gateway/completion.h"
 #include "harness/host/gateway/connection.h"
 #include "harness/host/gateway/late_traffic.h"
 #include "harness/host/gateway/listener.h"
@@ -166,8 +167,7 @@ class Driver final : private Host {
 
   // driver_calls.cc: what comes through the mailbox
   void run_calls() override;
-  template <class Future>
-  void await(Future& future);
+  void await(Completion& completion);
   bool inside() const;
 
   // driver_sockets.cc: what comes through sockets

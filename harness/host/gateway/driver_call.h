@@ -1,46 +1,38 @@
 // Templates of driver.h: calls from other threads.
 #pragma once
 
+#include <exception>
+
 #include "harness/host/gateway/driver.h"
 
 namespace wt::harness {
-
-// Waits for an answer of the driver; on the thread that pumps, by pumping.
-template <class Future>
-void Driver::await(Future& future) {
-  using namespace std::chrono_literals;
-  if (options_.drive == Drive::caller && owner_.load() == std::this_thread::get_id()) {
-    while (future.wait_for(0s) != std::future_status::ready && pump(kMillisecond_ns)) {
-    }
-    if (future.wait_for(0s) != std::future_status::ready) mailbox_.close();
-  }
-  future.wait();
-}
 
 template <class Work>
 auto Driver::call(Work work) {
   using Result = std::invoke_result_t<Work&>;
   constexpr bool kVoid = std::is_void_v<Result>;
   using Answer = std::conditional_t<kVoid, Status, StatusOr<std::conditional_t<kVoid, int, Result>>>;
-  const auto run = [](auto&& invoke) -> Answer {
+  const auto run = [&work]() -> Answer {
     if constexpr (kVoid) {
-      invoke();
+      work();
       return ok_status();
     } else {
-      return Answer(invoke());
+      return Answer(work());
     }
   };
-  if (inside()) return run(work);
-  auto task = std::make_shared<std::packaged_task<Result()>>(std::move(work));
-  std::future<Result> future = task->get_future();
-  if (!post([task] { (*task)(); })) return Answer(stopped_status());
-  task.reset();
-  await(future);
-  try {
-    return run([&future] { return future.get(); });
-  } catch (const std::future_error&) {
-    return Answer(stopped_status());
-  }
+  if (inside()) return run();
+  std::optional<Answer> answer;
+  std::exception_ptr thrown;
+  auto status = complete<Status>([&](const Callback<Status>& done) {
+    try {
+      answer.emplace(run());
+    } catch (...) {
+      thrown = std::current_exception();
+    }
+    done(ok_status());
+  });
+  if (thrown) std::rethrow_exception(thrown);
+  return answer ? *std::move(answer) : Answer(std::move(status));
 }
 
 template <class Result>
@@ -52,11 +44,19 @@ template <class Result>
 Result Driver::complete(Operation<Result> operation) {
   if (inside())
     return make_status(StatusCode::kFailedPrecondition, "a call from inside a call would never end");
-  const auto result = std::make_shared<std::promise<Result>>();
-  std::future<Result> future = result->get_future();
-  begin<Result>(std::move(operation), [result](Result value) { result->set_value(std::move(value)); });
-  await(future);
-  return future.get();
+  struct Pending {
+    std::optional<Result> result;
+    Completion completion;
+  };
+  // If a turn throws, the driver still has the callback, so `pending` gets its owner only after the wait.
+  auto* const pending = new Pending;
+  begin<Result>(std::move(operation), [pending](Result value) {
+    pending->result.emplace(unshared(std::move(value)));
+    pending->completion.set_done();
+  });
+  await(pending->completion);
+  const std::unique_ptr<Pending> done(pending);
+  return *std::move(done->result);
 }
 
 }  // namespace wt::harness

@@ -21,6 +21,16 @@ void Driver::run_calls() {
   }
 }
 
+// The thread that pumps has to do the work that it waits for.
+void Driver::await(Completion& completion) {
+  if (options_.drive == Drive::caller && owner_.load() == std::this_thread::get_id()) {
+    while (!completion.is_done() && pump(kMillisecond_ns)) {
+    }
+    if (!completion.is_done()) mailbox_.close();
+  }
+  completion.wait();
+}
+
 StatusOr<std::string> Driver::execute(std::string request) {
   return complete<StatusOr<std::string>>(
       [&](auto done) { runner_.execute(std::move(request), std::move(done)); });
