@@ -79,8 +79,7 @@ bool write_ready_file(const std::string& path, const std::string& line) {
 
 // A producer with acks=0 can exit long before the cluster has read its records. The time limit is for a
 // client that keeps sending, and for a cluster that is far behind its clock.
-void read_last_input(Driver& driver) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+void read_last_input(Driver& driver, std::chrono::steady_clock::time_point deadline) {
   const auto count_input = [&driver, deadline]() -> std::optional<std::uint64_t> {
     const auto stats = std::make_shared<std::promise<DriverStats>>();
     std::future<DriverStats> seen = stats->get_future();
@@ -96,6 +95,52 @@ void read_last_input(Driver& driver) {
     if (std::chrono::steady_clock::now() >= deadline) return;
     before = now;
   }
+}
+
+// What clients have sent, and the brokers have not begun to handle.
+struct Backlog {
+  std::size_t size_bytes = 0;
+  std::int64_t connections = 0;
+};
+
+Backlog backlog_of(Session& session) {
+  const auto measure = [&session] {
+    SimulatedCluster& simulated = session.simulated();
+    Backlog backlog;
+    for (const ConnectionId id : simulated.streams().connections_of(simulated.cluster().outside_node())) {
+      const std::size_t size_bytes =
+          simulated.streams().external_backlog(id) + simulated.cluster().read_ahead_bytes(id);
+      backlog.size_bytes += size_bytes;
+      backlog.connections += size_bytes > 0 ? 1 : 0;
+    }
+    return backlog;
+  };
+  return session.driver().call(measure).value_or(Backlog());
+}
+
+// Requests with acks=0 queue up behind a slow one, and their client cannot know. The clock jumps while the
+// brokers work them off. The limits are for a request that is held, and for a client that keeps sending.
+void handle_last_requests(Session& session) {
+  constexpr DurationNs kStep_ns = 100 * kMillisecond_ns;
+  constexpr int kMostStepsWithoutProgress = 50;
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  Backlog left = backlog_of(session);
+  // A request that has begun is in no backlog, so a longer step follows the last.
+  bool is_busy = left.size_bytes > 0 || session.options().real_delays;
+  for (int stalled = 0; is_busy && stalled < kMostStepsWithoutProgress;) {
+    const DurationNs step_ns = left.size_bytes > 0 ? kStep_ns : kSecond_ns;
+    if (std::chrono::steady_clock::now() >= deadline || !session.advance(step_ns).ok()) break;
+    read_last_input(session.driver(), deadline);
+    const Backlog before = std::exchange(left, backlog_of(session));
+    stalled = left.size_bytes == before.size_bytes ? stalled + 1 : 0;
+    is_busy = before.size_bytes > 0 || left.size_bytes > 0;
+  }
+  if (left.size_bytes == 0) return;
+  std::fprintf(
+      stderr,
+      "wavetank: warning: The cluster stops before it has handled %zu bytes of requests on %s. Their "
+      "records are not saved, and a producer with acks=0 does not notice.\n",
+      left.size_bytes, counted(left.connections, "connection").c_str());
 }
 
 // Looks now and then whether there is something to tell, without ever waiting for the cluster: it may be in
@@ -252,7 +297,9 @@ int serve(const ServeArguments& arguments) {
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
     // The command can still commit and leave its groups, whose members the next start would wait for.
     if (child && !arguments.data.file.empty()) child->end();
-    if (!arguments.data.file.empty() || (child && child->exit_code())) read_last_input(session.driver());
+    if (!arguments.data.file.empty() || (child && child->exit_code()))
+      read_last_input(session.driver(), std::chrono::steady_clock::now() + std::chrono::seconds(5));
+    if (!arguments.data.file.empty()) handle_last_requests(session);
     saved = data->save(executor_of(session));
   });
   // The session has ended, so calls of the control API wait no more.

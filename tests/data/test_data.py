@@ -369,14 +369,14 @@ class LastInput(Scratch):
     COUNT = 500
 
     @contextlib.contextmanager
-    def records_left_unread(self, cluster):
+    def records_left_unread(self, cluster, count=COUNT):
         raw = runpy.run_path(str(ROOT / "tests/interop/raw.py"))
         request = raw["frame"](0, 3, raw["produce_body"]("t", int(time.time() * 1000), acks=0))
         cluster.process.send_signal(signal.SIGSTOP)
         try:
             os.waitpid(cluster.process.pid, os.WUNTRACED)
             with socket.create_connection(cluster.addresses["kafka"].rsplit(":", 1), TIMEOUT_S) as link:
-                link.sendall(request * self.COUNT)
+                link.sendall(request * count)
             yield
         finally:
             cluster.process.send_signal(signal.SIGCONT)
@@ -388,6 +388,23 @@ class LastInput(Scratch):
             cluster.process.terminate()
         with serve(*flags) as cluster:
             self.assertEqual(len(cluster.values()), self.COUNT)
+
+    def test_data_has_the_records_that_waited_behind_real_delays(self):
+        flags = ("--brokers", 1, "--topic", "t", "--data", self.folder / "data")
+        with serve(*flags, "--real-delays") as cluster:
+            cluster.call("/v1/advance", {"ms": 1000})  # The new topic's leader needs time to serve.
+            with self.records_left_unread(cluster, 5000):
+                cluster.process.terminate()
+            self.assertNotIn("not saved", cluster.said())
+        with serve(*flags) as cluster:
+            self.assertEqual(cluster.call("/v1/topics/t/partitions/0")["hw"], 5000)
+
+    def test_a_stop_says_what_waits_behind_a_held_request(self):
+        with serve("--brokers", 1, "--topic", "t", "--data", self.folder / "data") as cluster:
+            cluster.call("/v1/rules", {"point": "kafka.produce.received", "action": "hold"})
+            with self.records_left_unread(cluster):
+                cluster.process.terminate()
+            self.assertRegex(cluster.said(), r"handled \d{5} bytes of requests on 1 connection\..* not saved")
 
     def test_a_recording_has_all_that_was_sent_before_the_command_exited(self):
         flags = ("--brokers", 1, "--topic", "t", "--record", "run.wtj", "--ready-file", "ready")
