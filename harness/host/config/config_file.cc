@@ -5,6 +5,7 @@
 #include <fstream>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "harness/core/journal/text_file.h"
 #include "harness/core/timeline/text.h"
@@ -30,6 +31,10 @@ Status bad_config_file(const std::string& message) {
 
 std::string_view after_blanks(std::string_view text) {
   return text.substr(std::min(text.find_first_not_of(kBlanks), text.size()));
+}
+
+std::string_view before_blanks(std::string_view text) {
+  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
 }
 
 bool is_continued(std::string_view line) {
@@ -191,6 +196,33 @@ ConfigKind config_kind_of(std::string_view path, const std::map<std::string, Pro
   return has_env_syntax || has_env_name ? ConfigKind::ambiguous : ConfigKind::properties;
 }
 
+// Version 0.7.0 only took the outer quotes or the comment off a property.
+std::string_view former_value(std::string_view text) {
+  if (!begins_with_quote(text)) return text.substr(0, text.find(" #"));
+  const std::size_t end = text.rfind(text.front());
+  return end == 0 ? text : text.substr(1, end - 1);
+}
+
+// `properties` and `variables` are the two readings of one file. No note quotes a value, which may be a
+// password.
+void note_changed_reading(const std::map<std::string, Property>& properties,
+                          const std::map<std::string, Property>& variables, std::vector<std::string>& notes) {
+  if (!configures_image(variables_among(properties)))
+    notes.emplace_back(
+        " It is read as an env file of Pulsar's image, whose defaults include a single broker and no "
+        "transactions. Wavetank 0.7.0 took it for a broker.conf");
+  for (const auto& [name, variable] : variables) {
+    const auto property = properties.find(name);
+    if (property == properties.end() || name.find('.') != std::string::npos) continue;
+    const bool is_same = before_blanks(former_value(property->second.value)) == before_blanks(variable.value);
+    if ((is_same && !is_continued(variable.written.value_or(""))) || notes.size() >= kMostHints) continue;
+    notes.push_back(
+        std::to_string(variable.line) + ": " + shortened(name, 100) +
+        " is read as in Compose, so it has another value than in Wavetank 0.7.0" +
+        (property->second.value.find('$') == std::string::npos ? "" : ". Single quotes keep a $"));
+  }
+}
+
 Status apply_properties(SessionOptions& options, const std::string& path,
                         const std::map<std::string, Property>& properties, ConfigKind kind) {
   const Variables variables = kind == ConfigKind::env_file ? variables_among(properties) : Variables();
@@ -287,7 +319,8 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   const ConfigKind kind = config_kind_of(path, *properties);
   std::vector<std::string> notes;
   if (kind == ConfigKind::env_file) {
-    properties = read_env_file(*lines, own_environment(), notes);
+    const auto plain = std::exchange(properties, read_env_file(*lines, own_environment(), notes));
+    if (properties.ok()) note_changed_reading(*plain, *properties, notes);
   } else if (!is_named_env_file(path)) {
     properties = properties_in(*lines, Backslashes::always_escape);
   }
