@@ -143,11 +143,15 @@ class GraphLoader {
     return value;
   }
 
+  // Returns false beyond the limit.
+  bool count_subschema() {
+    if (++subschemas_ <= kMaxSubschemas) return true;
+    status_.Update(limit_exceeded("The schema", kMaxSubschemas, "subschemas"));
+    return false;
+  }
+
   NodeId add(Node node) {
-    if (graph_.size() == kMaxSubschemas) {
-      status_.Update(limit_exceeded("The schema", kMaxSubschemas, "subschemas"));
-      return 0;
-    }
+    if (!count_subschema()) return 0;
     node.steps = steps_to_compare(node);
     graph_.push_back(std::move(node));
     return static_cast<NodeId>(graph_.size() - 1);
@@ -300,7 +304,11 @@ class GraphLoader {
     for (const LocationId branch : branches) {
       std::string text = canonical_json(resolver_.value_at(branch));
       branch_text_bytes_ += text.size();
-      if (seen.insert(std::move(text)).second) node.branches.push_back(node_at(branch));
+      if (seen.insert(std::move(text)).second) {
+        node.branches.push_back(node_at(branch));
+      } else {
+        count_subschema();  // A repeated branch gets no node.
+      }
     }
     if (branch_text_bytes_ > kMaxBranchText_bytes) {
       status_.Update(
@@ -467,6 +475,7 @@ class GraphLoader {
   std::set<std::string> patterns_;
   std::size_t patterns_bytes_ = 0;
   std::size_t branch_text_bytes_ = 0;
+  std::size_t subschemas_ = 0;
   Status status_;
 };
 

@@ -328,6 +328,13 @@ TEST_CASE("a JSON Schema beyond a limit is refused with that limit") {
   check_limit(try_parse("{'title':'" + std::string(kMaxSchema_bytes, 'a') + "'}").status(), "1048576 bytes");
   check_limit(try_parse("{'items':[" + repeated(json_schema::kMaxSubschemas, "{}") + "]}").status(),
               "100000 subschemas");
+  for (const std::string keyword : {"allOf", "anyOf", "oneOf"}) {
+    const auto with_branches = [&keyword](std::size_t count) {
+      return try_parse("{'" + keyword + "':[" + repeated(count, "{}") + "]}").status();
+    };
+    CHECK(with_branches(json_schema::kMaxSubschemas - 1).ok());
+    check_limit(with_branches(json_schema::kMaxSubschemas), "100000 subschemas");
+  }
   check_limit(try_parse("{'$id':'" + std::string(json_schema::kMaxUri_bytes + 1, 'a') + "'}").status(),
               "URI");
   check_limit(
