@@ -253,10 +253,18 @@ class Peers(Inside):
         self.assertEqual(said.stderr.count("waits for"), 1)
         self.repeat(said.stderr, 124)
 
+    def test_a_known_file_that_does_not_parse_is_refused_with_the_place(self):
+        for text, place in (('{"runs": [1,]}', "line 1, column 13"), ('{\n "runs": [],\n}\n', "line 3, column 1"),
+                            ('{"runs":', "line 1, column 9")):
+            self.write({"known.json": text})
+            done = self.inside(["true"], "--faults", "--known=known.json", code=2)
+            self.assertIn(f"not valid JSON at {place}:", done.stderr)
+
     def test_mistakes_are_named(self):
         for option, code, text in (("--peer=echo oh no; exit 3", 125, "exit code 3. It last printed:\noh no"),
                                    ("--peer=true", 125, "in the foreground"), ("--peer=sleep 99", 125, "on no port"),
                                    ("--peer= ", 2, "needs a command"), ("--postgres=5433", 2, "Write the URL"),
+                                   ("--postgres=postgres://shop:a:b@db", 2, "write : as %3A"),
                                    ("--postgres=postgres://db:99999", 2, "Write the URL"),
                                    ("--postgres=postgres://db.example.com/shop", 2, "Write the URL")):
             done = self.inside(["echo", "ran"], option, code=code)

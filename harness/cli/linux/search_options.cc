@@ -1,8 +1,10 @@
 #include "harness/cli/linux/search_options.h"
 
 #include <absl/strings/numbers.h>
+#include <absl/strings/str_cat.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <array>
 #include <filesystem>
 
@@ -12,6 +14,21 @@
 #include "harness/search/known_findings.h"
 
 namespace wt::harness::cli {
+namespace {
+
+// An editor may have spread a result over many lines.
+StatusOr<cluster::json::value> parse_result(std::string_view text) {
+  cluster::json::stream_parser parser;
+  boost::system::error_code error;
+  const std::string_view parsed = text.substr(0, parser.write(text.data(), text.size(), error));
+  if (!error) parser.finish(error);
+  if (!error) return parser.release();
+  return make_status(StatusCode::kInvalidArgument,
+                     absl::StrCat("it is not valid JSON at line ", std::ranges::count(parsed, '\n') + 1,
+                                  ", column ", parsed.size() - parsed.rfind('\n'), ": ", error.message()));
+}
+
+}  // namespace
 
 void take_shard(const std::string& text, search::Settings& settings) {
   const std::size_t slash = text.find('/');
@@ -34,7 +51,9 @@ Status take_known(const std::string& file, search::Settings& settings) {
 StatusOr<search::Summary> read_summary(const std::string& file) {
   if (!std::filesystem::exists(file)) return make_status(StatusCode::kNotFound, "there is no such file");
   const StatusOr<std::string> text = read_text_file(file);
-  return text.ok() ? search::summary_from_json(search::parse_or_null(*text)) : text.status();
+  if (!text.ok()) return text.status();
+  const StatusOr<cluster::json::value> result = parse_result(*text);
+  return result.ok() ? search::summary_from_json(*result) : result.status();
 }
 
 int exit_code_for(const search::Summary& summary) {

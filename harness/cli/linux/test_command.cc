@@ -111,7 +111,9 @@ void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
         return launch::parse_postgres_url(text)
                    ? ""
                    : "Write the URL as postgresql://USER:PASSWORD@localhost:PORT/DATABASE. Each part may be "
-                     "left out, and a host's name has no dot.";
+                     "left out, and a host's name has no dot. In the user and the password, write : as %3A, "
+                     "@ as "
+                     "%40, / as %2F, ? as %3F, % as %25 and a space as %20, or set PGPASSWORD instead.";
       });
   app.add_option(
          "--peer", run.peers,
