@@ -95,7 +95,9 @@ void Cluster::start_registry() {
       uses_sasl(options_.security.protocol) ? access(options_.security) : broker::Access();
   auto& guarded = process.emplace<registry::Authenticator>(process, logins, server);
   auto& tokens = process.emplace<TokenEndpoint>(process, options_.security, guarded);
-  auto& for_clients = process.emplace<HttpServer>(process, streams_, tokens, HttpServerOptions());
+  HttpServerOptions http;
+  http.own_name = brokers_.front().host;
+  auto& for_clients = process.emplace<HttpServer>(process, streams_, tokens, http);
   streams_.listen(registry_node_, process, for_clients, kHttpService);
   auto& for_operator = process.emplace<HttpServer>(process, streams_, server, HttpServerOptions());
   streams_.listen(registry_node_, process, for_operator, kOperatorService);

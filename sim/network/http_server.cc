@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/formats/http/origin.h"
 #include "sim/network/idle_watch.h"
 
 namespace wt {
@@ -16,6 +17,23 @@ void send(ByteStream& stream, std::string_view text) {
 http::Response refusal_of(http::RequestReader::State state) {
   http::Response refusal;
   refusal.status = state == http::RequestReader::State::too_large ? 413 : 400;
+  return refusal;
+}
+
+// Only browsers send Origin or Sec-Fetch-Site, so any other client may use any name for the host.
+std::optional<http::Response> refuse_foreign_origin(const http::Request& request, std::string_view own_name) {
+  const auto header = [&request](std::string_view name) {
+    const std::string* const value = request.header(name);
+    return value == nullptr ? std::string_view() : std::string_view(*value);
+  };
+  const http::RequestSource source{header("host"), header("origin"), header("sec-fetch-site"),
+                                   header("sec-fetch-mode")};
+  if ((source.origin.empty() && source.fetch_site.empty()) || !http::is_from_foreign_page(source, own_name))
+    return std::nullopt;
+  http::Response refusal;
+  refusal.status = 403;
+  refusal.content_type = "text/plain";
+  refusal.body = "Pages of other hosts cannot call this port.\n";
   return refusal;
 }
 
@@ -41,7 +59,8 @@ Task<void> HttpServer::serve(ByteStream stream) {
     request->port = options_.port;
     request->connection = stream.id();
     process_.trace("http.request"_label, stream.id(), hash_text(request->method), request->body.size());
-    const std::optional<http::Response> response = co_await handler_.answer(*request);
+    std::optional<http::Response> response = refuse_foreign_origin(*request, options_.own_name);
+    if (!response) response = co_await handler_.answer(*request);
     if (!response) break;
     silent = response->status == kWithheldResponse;
     if (silent) continue;

@@ -30,6 +30,7 @@ struct HttpServerOptions {
   DurationNs max_idle_ns = 5 * kMinute_ns;
   http::Limits limits;
   http::Port port;
+  std::string own_name;  // The host under which the port is advertised.
 };
 
 class HttpServer final : public ProcessPart, public Acceptor {

@@ -8,16 +8,11 @@
 #include <vector>
 
 #include "harness/core/control/api.h"
+#include "sim/formats/http/origin.h"
 
 namespace wt::harness {
 
-// These are the headers Host, Origin, Sec-Fetch-Site and Sec-Fetch-Mode.
-struct RequestSource {
-  std::string_view host;
-  std::string_view origin;
-  std::string_view fetch_site;
-  std::string_view fetch_mode;
-};
+using wt::http::RequestSource;
 
 // Returns a response if a page of another host has made the request. `own_name` is the advertised host.
 std::optional<HttpResponse> refuse_foreign_page(const RequestSource& source, std::string_view own_name);
