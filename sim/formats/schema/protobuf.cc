@@ -62,6 +62,7 @@ bool is_written(const Table& table, const Field& field, const void* object) {
   if (!field.is_tagged(0)) return true;
   const void* value = schema::value_of(field, object);
   if (value == nullptr) return false;
+  if (field.is_always_written) return true;
   const void* usual = schema::value_of(field, table.defaults());
   if (usual == nullptr) return true;
   if (field.number_bytes != 0) return number_of(field, value) != number_of(field, usual);

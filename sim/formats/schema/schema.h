@@ -106,6 +106,7 @@ struct Field {
   VersionRange versions = since(0);
   VersionRange nullable;
   VersionRange tagged;
+  bool is_always_written = false;
   const ArrayOps* array = nullptr;
   const OptionalOps* optional = nullptr;
   const Table* element = nullptr;  // of structs
@@ -154,6 +155,18 @@ struct Field {
   constexpr Field maybe(std::int16_t number) const {
     Field field = tagged_as(number);
     if (optional != nullptr) field.nullable = since(0);
+    return field;
+  }
+  // The field is written even if it holds its default, and may be missing when it is read.
+  constexpr Field always(std::int16_t number) const {
+    Field field = maybe(number);
+    field.is_always_written = true;
+    return field;
+  }
+  // The struct in this field has another table than its own.
+  constexpr Field with_table(const Table& table) const {
+    Field field = *this;
+    field.element = &table;
     return field;
   }
   constexpr bool is_tagged(Version version) const { return tag >= 0 && tagged.contains(version); }

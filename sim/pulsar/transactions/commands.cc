@@ -22,6 +22,8 @@ void send_txn_response(ClientLink& link, std::uint64_t request_id, [[maybe_unuse
   if (refusal) {
     response.error = refusal->error;
     response.message = refusal->message;
+    // A transaction that was not opened has no number.
+    if constexpr (std::is_same_v<Response, CommandNewTxnResponse>) response.txnid_least_bits.reset();
   }
   send_command(link, response);
 }

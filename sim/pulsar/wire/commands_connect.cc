@@ -22,7 +22,7 @@ WT_STRUCT(CommandConnect,
     WT_FIELD(feature_flags).maybe(10));
 WT_STRUCT(CommandConnected,
     WT_FIELD(server_version).required(1),
-    WT_FIELD(protocol_version).maybe(2),
+    WT_FIELD(protocol_version).always(2),
     WT_FIELD(max_message_size).maybe(3),
     WT_FIELD(feature_flags).maybe(4));
 WT_EMPTY_STRUCT(CommandPing);

@@ -16,6 +16,26 @@ std::string_view name_of(SubscriptionType type) {
   return "None";
 }
 
+namespace {
+
+// Where a broker sends a message id, it writes some fields even if they hold their defaults.
+template <bool kHasBatchIndex>
+struct SentMessageId {
+  using Self = MessageId;
+  static constexpr schema::Field kFields[] = {
+      WT_FIELD(ledger_id).required(1),
+      WT_FIELD(entry_id).required(2),
+      WT_FIELD(partition).always(3),
+      kHasBatchIndex ? WT_FIELD(batch_index).always(4) : WT_FIELD(batch_index).maybe(4),
+      WT_FIELD(ack_set).maybe(5),
+      WT_FIELD(batch_size).maybe(6),
+      WT_FIELD(first_chunk).maybe(7)};
+  static constexpr schema::Table kTable = schema::build::table<MessageId>(
+      "MessageId", kFields, std::size(kFields), offsetof(MessageId, unknown_tags), {}, {});
+};
+
+}  // namespace
+
 // clang-format off
 WT_STRUCT(IntRange,
     WT_FIELD(start).required(1),
@@ -46,7 +66,7 @@ WT_STRUCT(CommandSubscribe,
     WT_FIELD(consumer_epoch).maybe(19));
 WT_STRUCT(CommandMessage,
     WT_FIELD(consumer_id).required(1),
-    WT_FIELD(message_id).required(2),
+    WT_FIELD(message_id).required(2).with_table(SentMessageId<false>::kTable),
     WT_FIELD(redelivery_count).maybe(3),
     WT_FIELD(ack_set).maybe(4),
     WT_FIELD(consumer_epoch).maybe(5));
@@ -71,7 +91,7 @@ WT_STRUCT(CommandAckResponse,
     WT_FIELD(request_id).maybe(6));
 WT_STRUCT(CommandActiveConsumerChange,
     WT_FIELD(consumer_id).required(1),
-    WT_FIELD(is_active).maybe(2));
+    WT_FIELD(is_active).always(2));
 WT_STRUCT(CommandFlow,
     WT_FIELD(consumer_id).required(1),
     WT_FIELD(message_permits).required(2));
@@ -99,7 +119,7 @@ WT_STRUCT(CommandGetLastMessageId,
     WT_FIELD(consumer_id).required(1),
     WT_FIELD(request_id).required(2));
 WT_STRUCT(CommandGetLastMessageIdResponse,
-    WT_FIELD(last_message_id).required(1),
+    WT_FIELD(last_message_id).required(1).with_table(SentMessageId<true>::kTable),
     WT_FIELD(request_id).required(2),
     WT_FIELD(consumer_mark_delete_position).maybe(3));
 WT_STRUCT(CommandConsumerStats,

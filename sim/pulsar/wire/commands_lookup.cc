@@ -42,9 +42,9 @@ WT_STRUCT(CommandGetTopicsOfNamespace,
 WT_STRUCT(CommandGetTopicsOfNamespaceResponse,
     WT_FIELD(request_id).required(1),
     WT_FIELD(topics).maybe(2),
-    WT_FIELD(filtered).maybe(3),
+    WT_FIELD(filtered).always(3),
     WT_FIELD(topics_hash).maybe(4),
-    WT_FIELD(changed).maybe(5));
+    WT_FIELD(changed).always(5));
 WT_STRUCT(CommandWatchTopicList,
     WT_FIELD(request_id).required(1),
     WT_FIELD(watcher_id).required(2),

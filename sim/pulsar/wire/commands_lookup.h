@@ -44,10 +44,10 @@ struct CommandLookupTopicResponse {
   std::optional<std::string> broker_service_url_tls;
   std::optional<LookupOutcome> response;
   std::uint64_t request_id = 0;
-  bool authoritative = false;
+  std::optional<bool> authoritative;
   std::optional<ServerError> error;
   std::optional<std::string> message;
-  bool proxy_through_service_url = false;
+  std::optional<bool> proxy_through_service_url;
   WT_HAS_TABLE;
 };
 

@@ -20,10 +20,10 @@ WT_STRUCT(CommandProducer,
 WT_STRUCT(CommandProducerSuccess,
     WT_FIELD(request_id).required(1),
     WT_FIELD(producer_name).required(2),
-    WT_FIELD(last_sequence_id).maybe(3),
+    WT_FIELD(last_sequence_id).always(3),
     WT_FIELD(schema_version).maybe(4),
     WT_FIELD(topic_epoch).maybe(5),
-    WT_FIELD(producer_ready).maybe(6));
+    WT_FIELD(producer_ready).always(6));
 WT_STRUCT(CommandSend,
     WT_FIELD(producer_id).required(1),
     WT_FIELD(sequence_id).required(2),
@@ -38,7 +38,7 @@ WT_STRUCT(CommandSendReceipt,
     WT_FIELD(producer_id).required(1),
     WT_FIELD(sequence_id).required(2),
     WT_FIELD(message_id).maybe(3),
-    WT_FIELD(highest_sequence_id).maybe(4));
+    WT_FIELD(highest_sequence_id).always(4));
 WT_STRUCT(CommandSendError,
     WT_FIELD(producer_id).required(1),
     WT_FIELD(sequence_id).required(2),

@@ -43,6 +43,8 @@ json::value without_accidents(const json::value& value, std::string_view field =
       if (!is_left_over && key != "proxy_through_service_url")
         out[key] = without_accidents(inner, {key.data(), key.size()});
     }
+    if (out.contains("brokerServiceUrl") && !value.get_object().contains("proxy_through_service_url"))
+      out["proxy_through_service_url"] = "(absent)";
     return out;
   }
   const bool is_sentence = value.is_string() && (field == "message" || field == "error_message");

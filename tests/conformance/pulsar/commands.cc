@@ -137,13 +137,13 @@ json::value value_of(const pb::Message& message, const pb::FieldDescriptor& fiel
   }
 }
 
-// A required field that is 0 or empty, or another with the default that the protocol gives it.
+// A required field that has its default. An optional one is never blank, so that its presence is compared.
 bool is_blank(const pb::Message& message, const pb::FieldDescriptor& field, const json::value& value) {
+  if (!field.is_required()) return false;
   if (field.has_default_value()) {
     const std::unique_ptr<pb::Message> blank(message.New());
     return value == value_of(*blank, field, -1);
   }
-  if (!field.is_required()) return false;
   if (field.cpp_type() == pb::FieldDescriptor::CPPTYPE_ENUM)
     return value.get_string() == json_view(field.enum_type()->value(0)->name());
   return value == json::value(0) || value == json::value("");
@@ -163,6 +163,10 @@ json::object to_json(const pb::Message& message) {
       out[field->name()] = std::move(value);
     }
   }
+  for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
+    const pb::FieldDescriptor* const field = message.GetDescriptor()->field(i);
+    if (field->is_required() && !read.HasField(message, field)) out[field->name()] = "(absent)";
+  }
   const pb::UnknownFieldSet& unknown = read.GetUnknownFields(message);
   if (!unknown.empty()) out["(unknown field)"] = unknown.field(0).number();
   return out;
@@ -170,7 +174,7 @@ json::object to_json(const pb::Message& message) {
 
 absl::StatusOr<json::object> decode(const std::string& type, std::string_view bytes) {
   const std::unique_ptr<pb::Message> message = schema().create(type);
-  if (!message->ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+  if (!message->ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return absl::DataLossError(absl::StrCat("no ", type));
   return to_json(*message);
 }

@@ -223,7 +223,7 @@ class CommandsRun {
     json::object* fields = answer.get_object().begin()->value().if_object();
     if (fields == nullptr) return;
     if (text(*fields, "error", "") == "TransactionConflict") fields->erase("message");
-    if (command.ends_with("TxnResponse")) {
+    if (command.ends_with("TxnResponse") && fields->contains("txnid_least_bits")) {
       const std::int64_t sequence = number(*fields, "txnid_least_bits", 0);
       if (command == "newTxnResponse" && !fields->contains("error")) {
         const std::string name = "txn" + std::to_string(transactions_.size() + 1);
