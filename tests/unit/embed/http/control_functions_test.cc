@@ -150,7 +150,17 @@ constexpr const char* kKfakeFunctions[] = {"MustCluster",
                                            "PartitionInfo",
                                            "PartitionInfos",
                                            "BatchRecords",
-                                           "VirtualNetwork"};
+                                           "VirtualNetwork",
+                                           "BlackholeProduce",
+                                           "SyntheticFetch",
+                                           "Fault",
+                                           "GroupInfo",
+                                           "WaitGroupStable",
+                                           "WaitGroupInfo",
+                                           "SetGroupConfigs",
+                                           "CreateTopic",
+                                           "DeleteTopic",
+                                           "DeleteRecords"};
 
 }  // namespace
 
