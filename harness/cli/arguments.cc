@@ -53,6 +53,7 @@ struct ServeFlags {
   std::int64_t kept_bytes = 0;
   bool advertise_only_implemented = false;
   bool ursa = false;
+  std::string interop;
   bool strict_entry_format = false;
   bool crash_by_session = false;
   std::string log_kind = "shared";
@@ -266,6 +267,10 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
             "Whose rules Pulsar's schemas follow: streamnative, apache or documented")
       ->check(CLI::IsMember({"streamnative", "apache", "documented"}))
       ->capture_default_str();
+  add_value(app, "--interop", "NAME", flags.interop,
+            "How Kafka and Pulsar clients treat each other's transactions and rules: unified or kop. "
+            "The default is unified, with a warning where a client relies on it")
+      ->check(CLI::IsMember({"unified", "kop"}));
   app.add_flag("--strict-entry-format", flags.strict_entry_format,
                "Reject Pulsar producers on topics with the entry format kafka");
   app.add_flag(
@@ -397,6 +402,7 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   cluster.kept_bytes = flags.kept_bytes;
   cluster.advertise_only_implemented = flags.advertise_only_implemented;
   cluster.ursa = flags.ursa;
+  cluster.interop = flags.interop;
   cluster.strict = flags.strict;
   cluster.strict_entry_format = flags.strict_entry_format;
   if (Status set = set_schema_rules(cluster, flags.pulsar_schema_rules); !set.ok()) return set;

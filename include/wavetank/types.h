@@ -200,6 +200,9 @@ struct Options {
   // The clock begins here. Without it, a virtual clock begins on 1 January 2020, and any other at the
   // present.
   std::optional<TimePoint> date{};
+  // How the protocols treat each other: "unified" or "kop" (docs/simulated/between-protocols.md). Empty means
+  // the first, with a warning where a client relies on it.
+  std::string interop{};
 
   WAVETANK_DETAIL_MEMBER_GET
 };

@@ -23,6 +23,7 @@
 namespace wt::broker {
 
 class LogStore;
+class PulsarRules;
 
 struct Endpoint {
   std::string host;
@@ -58,6 +59,8 @@ struct BrokerOptions {
   DurationNs retention_check_ns = 0;
   std::int64_t kept_bytes = 0;  // of each log; 0: as much as the topic's configs say
   bool ursa = false;            // a topic's pulsar_non_batched means pulsar
+  Border* border = nullptr;     // It is the cluster's.
+  std::int64_t max_pulsar_message_bytes = 0;
   ScanLimits scans;
   Access access;
   std::string pulsar_retention;  // The JSON text of the policy that holds where no other is set.
@@ -85,6 +88,12 @@ class Broker final : public ProcessPart, public controller::MetadataListener {
   FaultRules& rules() noexcept { return rules_; }
   Streams& streams() noexcept { return streams_; }
   const Access& access() const noexcept { return options_.access; }
+  bool is_ursa() const noexcept { return options_.ursa; }
+  // It is null outside a cluster.
+  Border* border() const noexcept { return options_.border; }
+  // It is null unless the broker serves Pulsar clients.
+  PulsarRules* pulsar_rules() const noexcept { return pulsar_rules_; }
+  void set_pulsar_rules(PulsarRules& rules) noexcept { pulsar_rules_ = &rules; }
   ClientTraffic& traffic() noexcept { return traffic_; }
   controller::MetadataFollower& follower() noexcept { return *follower_; }
   const controller::MetadataImage& image() const { return *follower_->image(); }
@@ -132,6 +141,7 @@ class Broker final : public ProcessPart, public controller::MetadataListener {
   std::map<Key, std::shared_ptr<Partition>> partitions_;
   ClientTraffic traffic_;
   LogStore* log_store_ = nullptr;
+  PulsarRules* pulsar_rules_ = nullptr;
 };
 
 }  // namespace wt::broker

@@ -25,6 +25,7 @@
 
 namespace wt::broker {
 
+class Border;
 class Replicas;
 namespace replicated {
 class Replica;
@@ -82,6 +83,8 @@ struct PartitionSettings {
   std::int64_t max_record_bytes;  // max.decompressed.message.bytes
   // Nothing: the topic names a format that there is not.
   std::optional<formats::EntryFormat> entry_format = formats::EntryFormat::kPulsar;
+  bool is_pulsar_system_topic = false;
+  Border* border = nullptr;  // It is null outside a cluster.
 };
 
 struct ProduceResult;
@@ -175,6 +178,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   void shut();
   // How many of how many replicas are in sync. With fewer than the topic demands the log grows, but HW stays.
   void set_in_sync(std::size_t in_sync, std::size_t replicas);
+  bool enough_in_sync() const noexcept;
 
   Role role() const noexcept { return role_; }
   std::int32_t leader() const noexcept { return leader_; }
@@ -233,6 +237,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
   std::int64_t log_end_offset() const noexcept { return log_end_; }
   std::int64_t high_watermark() const noexcept { return high_watermark_; }
   std::int64_t last_stable_offset() const noexcept { return last_stable_; }
+  // No transaction of either protocol is open before it. It is the LSO, except with interop=kop.
+  std::int64_t decided_offset() const noexcept { return decided_; }
   PartitionStatus status() const noexcept;
   // What a Kafka consumer would get from `offset` on of the entries that begin below `upper_offset`, without
   // reading any of it: for readers that wait until there is enough.
@@ -256,6 +262,10 @@ class Partition : public std::enable_shared_from_this<Partition> {
   }
   // What this broker has loaded at its restart, or would have loaded with a log of its own.
   void set_snapshot(const ProducerSnapshot& snapshot) noexcept { snapshot_ = snapshot; }
+
+  // This spares Kafka's requests a look at Pulsar's rules where there are none. New settings make it true.
+  bool may_have_pulsar_rules() const noexcept { return may_have_pulsar_rules_; }
+  void set_may_have_pulsar_rules(bool may) noexcept { may_have_pulsar_rules_ = may; }
 
   void listen(PartitionListener& listener) { listeners_.insert_back(listener); }
   void unlisten(PartitionListener& listener) { listeners_.erase(listener); }
@@ -282,7 +292,6 @@ class Partition : public std::enable_shared_from_this<Partition> {
   struct CleaningRun;
 
   Task<void> open(std::int32_t epoch, std::shared_ptr<Partition> self);
-  bool enough_in_sync() const noexcept;
   void reconsider_boundaries();
   Task<Refusal> trim_to(std::int64_t target);
   void update_boundaries();
@@ -352,10 +361,12 @@ class Partition : public std::enable_shared_from_this<Partition> {
   std::int64_t log_end_ = 0;
   std::int64_t high_watermark_ = 0;
   std::int64_t last_stable_ = 0;
+  std::int64_t decided_ = 0;
   DerivedState state_;
   ProducerSnapshot snapshot_;
   VerificationGuards guards_;
   bool retaining_ = false;
+  bool may_have_pulsar_rules_ = true;
   std::int64_t held_until_ = 0;  // retention was held up; not worth another look before the log ends there
   std::int32_t cleaning_epoch_ = -1;  // in which the log is looked after
   WaitQueue dirt_;                    // there is more of it

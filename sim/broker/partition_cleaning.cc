@@ -51,8 +51,7 @@ Task<void> Partition::keep_clean(std::int32_t epoch, [[maybe_unused]] std::share
   for (;;) {
     co_await process_.sleep(from_ms(std::max(settings_.cleaner_backoff_ms, pause_ms)));
     if (!leads(epoch) || !settings_.compacted || settings_.cleaner_backoff_ms < 0) break;
-    const Cleanable found =
-        state_.cleanable(settings_.cleaning, log_start_, last_stable_, to_ms(process_.now()));
+    const Cleanable found = state_.cleanable(settings_.cleaning, log_start_, decided_, to_ms(process_.now()));
     if (found.is_due) {
       co_await clean(found.end, epoch);
       // What could not be done now is not tried again at the same instant.

@@ -109,6 +109,14 @@ std::optional<formats::EntryFormat> format_named(std::string_view name) {
   return std::nullopt;
 }
 
+// Pulsar keeps a namespace's topic policies and the state of its transactions in these.
+bool is_pulsar_system_topic(std::string_view name) {
+  const std::string_view local = name.substr(name.rfind('/') + 1);
+  return local == "__change_events" || local == "__transaction_buffer_snapshot" ||
+         local == "__transaction_buffer_snapshot_indexes" ||
+         local == "__transaction_buffer_snapshot_segments" || local.ends_with("__transaction_pending_ack");
+}
+
 }  // namespace
 
 Status check_entry_format(std::string_view name) {
@@ -174,7 +182,20 @@ PartitionSettings partition_settings(const controller::MetadataImage& image,
   }
   if (const std::string* format = topic.property(kEntryFormatProperty))
     settings.entry_format = format_named(*format);
+  settings.is_pulsar_system_topic = is_pulsar_system_topic(topic.name);
   return settings;
+}
+
+std::int64_t kop_message_bytes(const controller::MetadataImage& image, const controller::TopicState& topic,
+                               std::int32_t broker, std::int64_t of_pulsar_brokers) {
+  std::int64_t limit = of_pulsar_brokers;
+  if (const std::string* policy = controller::own_policy(topic, "maxMessageSize")) {
+    if (const std::int64_t own = json_text::to_number(*policy).value_or(0); own > 0)
+      limit = std::min(limit, own);
+  }
+  const config::Resolver configs = controller::topic_configs(image, topic.name, broker);
+  if (!configs.find(config::topic::kMaxMessageBytes)) return limit;
+  return std::min<std::int64_t>(limit, configs.get(config::topic::kMaxMessageBytes));
 }
 
 // Whole segments go, so one of them may be there above what retention keeps.

@@ -17,6 +17,11 @@ PartitionSettings partition_settings(const controller::MetadataImage& image,
                                      const controller::TopicState& topic, std::int32_t broker,
                                      std::string_view pulsar_retention = {});
 
+// Returns the size of the largest Kafka batch with interop=kop. It is Pulsar's limit, which only a Kafka
+// config that somebody has set can lower.
+std::int64_t kop_message_bytes(const controller::MetadataImage& image, const controller::TopicState& topic,
+                               std::int32_t broker, std::int64_t of_pulsar_brokers);
+
 // Lets retention keep the log of a topic that may lose records below so many bytes at any time.
 void limit_kept(std::int64_t kept_bytes, SegmentLimits& limits);
 

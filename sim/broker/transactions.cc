@@ -76,14 +76,6 @@ bool TransactionIndex::is_aborted(const formats::EntryHeader& header) const {
                      [&owner](const AbortedTransaction& one) { return one.owner == owner; });
 }
 
-void TransactionIndex::project_committed(const formats::Entry& entry, SliceList& out) const {
-  if (entry.header.kind == formats::PayloadKind::kPulsarEntry && is_aborted(entry.header)) {
-    formats::project_kafka(formats::Entry{entry.header, Slice()}, out);
-  } else {
-    formats::project_kafka(entry, out);
-  }
-}
-
 void TransactionIndex::add(const TransactionOwner& owner, std::int64_t offset) {
   if (!open_.emplace(owner, offset).second) return;
   WT_INVARIANT(by_offset_.empty() || by_offset_.rbegin()->first < offset, "broker.transactions.order",
@@ -103,7 +95,7 @@ void TransactionIndex::end(const TransactionOwner& owner, std::int64_t marker_of
   by_offset_.erase(first_offset);
   if (marker_offset >= shown_below_) {
     ended_.push_back({first_offset, marker_offset});
-    hidden_.emplace(first_offset, marker_offset);
+    hidden_.emplace(first_offset, owner.kind);
   }
   if (committed) return;
   const std::int64_t next = by_offset_.empty() ? marker_offset + 1 : by_offset_.begin()->first;
@@ -140,6 +132,13 @@ std::optional<std::int64_t> TransactionIndex::first_unstable_offset() const {
   if (by_offset_.empty()) return hidden_.begin()->first;
   if (hidden_.empty()) return by_offset_.begin()->first;
   return std::min(by_offset_.begin()->first, hidden_.begin()->first);
+}
+
+std::optional<std::int64_t> TransactionIndex::first_unstable_offset(TransactionKind kind) const {
+  const auto open = std::ranges::find(by_offset_, kind, [](const auto& one) { return one.second.kind; });
+  const auto ended = std::ranges::find(hidden_, kind, [](const auto& one) { return one.second; });
+  if (open == by_offset_.end()) return ended == hidden_.end() ? std::nullopt : std::optional(ended->first);
+  return ended == hidden_.end() ? open->first : std::min(open->first, ended->first);
 }
 
 std::optional<std::int64_t> TransactionIndex::open_since(const TransactionOwner& owner) const {

@@ -73,15 +73,14 @@ class TransactionIndex {
 
   // Where the oldest transaction begins that readers of committed records have to wait for.
   std::optional<std::int64_t> first_unstable_offset() const;
+  // The same among the transactions of one protocol.
+  std::optional<std::int64_t> first_unstable_offset(TransactionKind kind) const;
   // Where the open transaction of this owner begins.
   std::optional<std::int64_t> open_since(const TransactionOwner& owner) const;
   // The first offset of each open transaction.
   const std::map<TransactionOwner, std::int64_t>& open() const noexcept { return open_; }
   // Whether the entry holds data of an aborted transaction of either kind.
   bool is_aborted(const formats::EntryHeader& header) const;
-  // Appends what a read_committed Kafka consumer gets. It drops the aborted batches of Kafka producers
-  // itself, but cannot recognise Pulsar's, so those come without their records.
-  void project_committed(const formats::Entry& entry, SliceList& out) const;
   std::size_t aborted_count() const noexcept { return aborted_.size(); }
   // The aborted ones with records or a marker in [from, to), in the order of their markers.
   std::vector<AbortedTransaction> aborted(std::int64_t from, std::int64_t to) const;
@@ -99,7 +98,7 @@ class TransactionIndex {
   std::map<TransactionOwner, std::int64_t> open_;       // first offsets
   std::map<std::int64_t, TransactionOwner> by_offset_;  // the same, by first offset
   std::vector<Ended> ended_;                            // with a marker that cannot be read yet, in its order
-  std::map<std::int64_t, std::int64_t> hidden_;         // the same: markers by first offset
+  std::map<std::int64_t, TransactionKind> hidden_;      // the same, by first offset
   std::vector<AbortedTransaction> aborted_;             // in the order of markers
   std::int64_t shown_below_ = std::numeric_limits<std::int64_t>::max();
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/broker/border.h"
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
@@ -74,6 +75,7 @@ Cluster::Cluster(const ClusterOptions& options)
     : options_(with_cluster_id(options)),
       broker_file_(cluster::broker_file(options)),
       kernel_(kernel_options(options)),
+      border_(std::make_shared<broker::Border>(kernel_, options_.interop)),
       rules_(kernel_),
       links_(kernel_, options.link_latency),
       calls_(kernel_, links_, rules_),
@@ -178,6 +180,8 @@ void Cluster::start_broker(BrokerSlot& slot) {
   options.kept_bytes = options_.kept_bytes;
   options.scans = {options_.checkpoint_entries, options_.scan_bytes};
   options.ursa = options_.ursa;
+  options.border = border_.get();
+  options.max_pulsar_message_bytes = options_.max_pulsar_message_bytes;
   options.snapshots = slot.snapshots;
   options.access = access(options_.security);
   pulsar::apply_broker_settings(options_.static_configs, options);
@@ -489,6 +493,7 @@ std::optional<PartitionView> Cluster::partition(std::string_view topic, std::int
   view.leo = log.log_end_offset();
   view.hw = log.high_watermark();
   view.lso = log.last_stable_offset();
+  view.decided = log.decided_offset();
   view.writable = log.role() == broker::Role::leader && log.leader_epoch() == assigned->leader_epoch;
   return view;
 }

@@ -62,7 +62,8 @@ struct PartitionView {
   std::int64_t lso = -1;
   std::vector<std::int32_t> replicas;
   std::vector<std::int32_t> isr;
-  bool writable = false;  // the leader has opened its log
+  bool writable = false;      // the leader has opened its log
+  std::int64_t decided = -1;  // See Partition::decided_offset().
 };
 
 // A group as its coordinator has it.
@@ -203,6 +204,7 @@ class Cluster {
   std::optional<GroupView> group(std::string_view id) const;
   // Ids of all groups whose coordinators are there, ascending.
   std::vector<std::string> groups() const;
+  broker::Border& border() const noexcept { return *border_; }
   // What the controller knows, or what its log holds while no controller is active.
   controller::ImagePtr image() const;
   // Controller active, every running broker ready, every partition with a live replica writable.
@@ -259,6 +261,7 @@ class Cluster {
   kafka::Controls controls_;
   pulsar::CommandWatcher* pulsar_watcher_ = nullptr;
   mutable Kernel kernel_;
+  std::shared_ptr<broker::Border> border_;
   FaultRules rules_;
   Links links_;
   Calls calls_;

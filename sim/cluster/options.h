@@ -35,6 +35,8 @@ struct ClusterOptions {
   // As on StreamNative's engine Ursa: pulsar_non_batched means pulsar, and the statistics of a topic lack
   // Kafka's clients.
   bool ursa = false;
+  // How the protocols treat each other: "unified" or "kop". Empty means the first, with warnings.
+  std::string interop;
   bool strict_entry_format = false;  // no Pulsar producer comes to a topic in Kafka's format
   // Pulsar's schemas follow the defaults of Apache Pulsar, where a changed Protobuf or KeyValue schema may
   // pass without a compatibility strategy.

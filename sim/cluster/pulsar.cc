@@ -1,8 +1,10 @@
 // The Pulsar side of a broker process.
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/pulsar_listeners.h"
+#include "sim/kafka/security/authorizer.h"
 #include "sim/network/http_client.h"
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/border/kafka_clients.h"
 #include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/schemas/store.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -92,6 +94,10 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   topics.objects.to = objects_node_;
   topics.is_main_tls = options_.security.tls();
   topics.certificate_subjects = &controls_.certificate_subjects;
+  if (slot.service->options().authorizer) {
+    topics.acls_allow =
+        std::bind_front(&kafka::acls_allow_user, std::cref(*slot.broker), std::cref(*slot.service));
+  }
   const std::vector<pulsar::Listener> extras = extra_pulsar_listeners(options_);
   for (std::size_t i = 0; i < extras.size(); ++i) {
     for (const BrokerSlot& other : brokers_) {
@@ -119,6 +125,7 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   if (options_.documented_schema_rules) policy.rules = pulsar::SchemaRules::documented;
   auto& schemas =
       process.emplace<pulsar::SchemaStore>(process, calls_, topics.metadata, *slot.broker, policy);
+  process.emplace<pulsar::KafkaClientWatch>(loaded, schemas, options_.max_pulsar_message_bytes);
   auto& listener = process.emplace<pulsar::PulsarServer>(process, loaded, schemas, server);
   streams_.listen(slot.node, process, listener, Service::pulsar);
   pulsar::AdminOptions admin;
@@ -127,6 +134,7 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   HttpHandler& routes = with_registry_routes(slot, process, handler);
   HttpServerOptions http;
   http.port.tls = topics.is_main_tls;
+  http.own_name = slot.host;
   if (const std::int64_t most = loaded.settings().number("maxHttpServerConnections"); most > 0)
     http.max_connections = static_cast<std::size_t>(most);
   auto& web = process.emplace<HttpServer>(process, streams_, routes, http);

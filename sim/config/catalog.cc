@@ -19,7 +19,7 @@ struct RowLine {
 };
 
 #define WT_SUBJECT(effect, title) {nullptr, Effect::effect, title},
-#define WT_CONFIG(symbol, def) {&(symbol), Effect::none, {}},
+#define WT_CONFIG(symbol, def, ...) {&(symbol), Effect::none, {}},
 namespace broker {
 constexpr RowLine kLines[] = {
 #include "sim/config/broker_rows.inc"

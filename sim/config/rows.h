@@ -6,7 +6,7 @@
 
 #define WT_SUBJECT(effect, title)
 // NOLINTNEXTLINE(bugprone-macro-parentheses): The symbol is a name that is being declared.
-#define WT_CONFIG(symbol, def) inline constexpr Row<(def).type> symbol{def};
+#define WT_CONFIG(symbol, def, ...) inline constexpr Row<(def).type> symbol{def};
 
 namespace wt::config::broker {
 #include "sim/config/broker_rows.inc"

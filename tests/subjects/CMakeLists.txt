@@ -18,7 +18,8 @@ add_subject(machine_sockets "scenario;merge" test_machine_limits.py Sockets)
 if(NOT WT_SANITIZE)  # A sanitizer cannot start with so little memory.
   add_subject(machine_memory "scenario;merge" test_machine_limits.py Memory)
 endif()
-foreach(name entry_formats storage schemas conversions images pulsar_listeners blame)
+foreach(name entry_formats storage schemas conversions images pulsar_listeners blame
+             transactions_across rules_across)
   add_subject(${name} "interop;registry;merge" with_clients.py test_${name})
 endforeach()
 add_subject(external_json "interop;registry;merge" test_external_json.py)

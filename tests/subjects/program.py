@@ -81,6 +81,14 @@ class ProgramTest(unittest.TestCase):
         self.assertLess(status, 300, body)
         return body
 
+    def control(self, path):
+        status, body = http("GET", f"{self.ready['control']}/v1/{path}")
+        self.assertLess(status, 300, body)
+        return body
+
+    def warnings(self, prefix=""):
+        return {one["name"]: one for one in self.control("warnings")["warnings"] if one["name"].startswith(prefix)}
+
     def admin(self, method, path, body=None, **headers):
         status, response = http(method, f"{self.ready['admin']}/admin/v2/{path}", body, **headers)
         self.assertLess(status, 300, response)

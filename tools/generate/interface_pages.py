@@ -83,7 +83,7 @@ def render_methods(root: pathlib.Path) -> str:
 
 def render_pulsar_settings(root: pathlib.Path) -> str:
     table = (root / "sim/pulsar/policies/setting_table.inc").read_text(encoding="utf-8")
-    settings = re.findall(r'{"(\w+)",\s+"(.*?)",\s+"(.*?)",\s+"(\w*)"}', table)
+    settings = re.findall(r'{"(\w+)",\s+"(.*?)",\s+"(.*?)",\s+"(\w*)",\s+\w+}', table)
     rows = [f"| `{name}` | {kind.replace('|', ', ')} | {default} | {'Yes' if 'd' in marks else ''} |"
             for name, kind, default, marks in sorted(settings) if "e" in marks]
     return _page("Pulsar's settings",

@@ -11,6 +11,7 @@ import subprocess
 import sys
 import urllib.request
 
+import border_page
 import cpp_api
 import go_api
 import interface_pages
@@ -67,6 +68,7 @@ def manual_pages(program: str) -> dict[str, str]:
         "docs/reference/methods.md": interface_pages.render_methods(ROOT),
         "docs/reference/options.md": interface_pages.render_options(ROOT),
         "docs/reference/pulsar-settings.md": interface_pages.render_pulsar_settings(ROOT),
+        "docs/reference/rules-across-protocols.md": border_page.render(ROOT),
         **samples.filled_pages(ROOT),
     }
 

@@ -84,6 +84,7 @@ nav:
   - What is simulated:
       - Shared storage: simulated/storage.md
       - Entry formats: simulated/interoperability.md
+      - Between the protocols: simulated/between-protocols.md
       - Schema evolution: simulated/pulsar-schemas.md
       - External schemas (PIP-420): simulated/external-schemas.md
       - Kafka: simulated/kafka.md
@@ -129,6 +130,7 @@ nav:
           - Fault points: reference/fault-points.md
           - Kafka's configs: reference/kafka-configs.md
           - Pulsar's settings: reference/pulsar-settings.md
+          - Rules across the protocols: reference/rules-across-protocols.md
           - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
       - Older features:

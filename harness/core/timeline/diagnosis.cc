@@ -107,7 +107,7 @@ class Examination {
       if (log.log_end_offset() == 0) continue;
       has_records_ = has_records_ || (log.log_start_offset() < log.log_end_offset() &&
                                       !controller::is_internal_topic(log.identity().topic));
-      if (log.last_stable_offset() < log.high_watermark()) held_.push_back(&log);
+      if (log.decided_offset() < log.high_watermark()) held_.push_back(&log);
       if (log.high_watermark() < log.log_end_offset()) examine_replicas(log);
       const pulsar::TopicPtr topic = topics == nullptr ? nullptr : topics->loaded(key.first, key.second);
       if (topic == nullptr || !topic->is_open()) continue;
@@ -235,7 +235,7 @@ class Examination {
     if (held_.empty()) return;
     const std::map<std::int64_t, Holder> of_kafka = kafka_holders();
     for (const broker::Partition* const log : held_) {
-      const std::int64_t lso = log->last_stable_offset();
+      const std::int64_t lso = log->decided_offset();
       const std::string name = log->identity().name();
       const auto& open = log->transactions().open();
       const auto oldest = std::ranges::min_element(open, {}, [](const auto& one) { return one.second; });

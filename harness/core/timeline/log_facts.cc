@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/broker/isolation.h"
+
 namespace wt::harness {
 namespace {
 
@@ -87,7 +89,8 @@ bool Placement::is_in(const broker::Partition& log) const {
 
 std::optional<TimeNs> unread_since(const broker::Partition& log, std::int64_t from, bool by_ordinal) {
   constexpr int kMostSkipped = 64;
-  const std::int64_t lso = log.last_stable_offset();
+  const auto reader = by_ordinal ? broker::TransactionKind::pulsar : broker::TransactionKind::kafka;
+  const std::int64_t lso = std::max(broker::stable_end(log, reader), log.log_start_offset());
   for (int skipped = 0; from < (by_ordinal ? log.ordinals().end : lso); ++skipped) {
     const auto header = cached_header(log, from, by_ordinal);
     if (!header || skipped == kMostSkipped) {
@@ -95,7 +98,7 @@ std::optional<TimeNs> unread_since(const broker::Partition& log, std::int64_t fr
       return has_records ? std::optional(appended_by(log, from, by_ordinal)) : std::nullopt;
     }
     if (header->base_offset >= lso) break;
-    if (!header->control && !log.transactions().is_aborted(*header)) return from_ms(header->append_time_ms);
+    if (!header->control && !broker::is_hidden(log, *header, reader)) return from_ms(header->append_time_ms);
     from = by_ordinal ? header->next_ordinal() : header->next_offset();
   }
   return std::nullopt;
@@ -108,7 +111,8 @@ bool may_hold_record(const broker::Partition& log, std::int64_t from, std::int64
     const auto header = cached_header(log, from, false);
     if (!header || entries == kMostEntries) return true;
     if (header->base_offset >= to) break;
-    const bool is_hidden = isolation == Isolation::read_committed && log.transactions().is_aborted(*header);
+    const bool is_hidden = isolation == Isolation::read_committed &&
+                           broker::is_hidden(log, *header, broker::TransactionKind::kafka);
     if (!header->control && !is_hidden) return true;
     from = header->next_offset();
   }

@@ -420,6 +420,7 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
   out.cluster.start_stopped = options.start_stopped;
   out.cluster.replicated = options.log_kind == LogKind::replicated;
   out.cluster.ursa = options.ursa;
+  out.cluster.interop = options.interop;
   out.cluster.strict_entry_format = options.strict_entry_format;
   out.cluster.kept_bytes = options.kept_bytes;
   out.cluster.crash_by_session = options.crash_by_session;

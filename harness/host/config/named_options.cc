@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "sim/broker/border.h"
 #include "sim/cluster/option_table.h"
 
 namespace wt::harness {
@@ -74,6 +75,11 @@ Status set_date(CoreOptions& options, TimeNs date_ns) {
 StatusOr<bool> set_table_option(cluster::ClusterOptions& options, const std::string& name,
                                 const std::string& value) {
   if (name == "pulsar" || name == "registry") return false;  // They follow from the clock and the log kind.
+  if (name == "interop") {
+    options.interop = absl::AsciiStrToLower(value);
+    if (Status known = broker::check_interop(options.interop); !known.ok()) return known;
+    return true;
+  }
   if (name == "epoch_ns" || name == "date" || name == "pulsar_schema_rules" ||
       std::ranges::count(kEarlyOptions, name) > 0) {
     const std::string own = name == "epoch_ns" ? "date" : name;

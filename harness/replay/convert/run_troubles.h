@@ -5,6 +5,7 @@
 
 #include "harness/core/timeline/timeline.h"
 #include "harness/replay/convert/transcript.h"
+#include "sim/broker/border.h"
 
 namespace wt::harness::convert {
 
@@ -31,7 +32,10 @@ class RunTroubles final : public TraceObserver {
     if (!cluster_.kernel().finding()) collect();
     // Where Wavetank was kinder than a real broker, that is the recorded problem.
     for (const Warning& warning : cluster_.kernel().warnings().all()) {
-      if (warning.name.starts_with("difference."))
+      // These depend on when a reader came, or on the cluster's options, and are no problem to reproduce.
+      const bool is_of_border = warning.name.starts_with(broker::kInteropWarningPrefix) ||
+                                warning.name.starts_with(broker::kUrsaWarningPrefix);
+      if (warning.name.starts_with("difference.") && !is_of_border)
         troubles_.push_back({.kind = Trouble::Kind::refused,
                              .text = warning.message,
                              .error = warning.name,

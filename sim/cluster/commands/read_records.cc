@@ -198,7 +198,7 @@ Task<void> read_part(std::shared_ptr<ReadTasks> tasks, std::size_t at) {
   ReadPart& part = tasks->parts[at];
   broker::LogReadLimits limits;
   limits.upper_offset =
-      part.request->uncommitted ? part.partition->high_watermark() : part.partition->last_stable_offset();
+      part.request->uncommitted ? part.partition->high_watermark() : part.partition->decided_offset();
   limits.max_bytes = 1U << 20;
   limits.first_may_overflow = true;
   const std::int64_t from = std::max(part.request->from, part.partition->log_start_offset());

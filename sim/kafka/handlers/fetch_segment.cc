@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/broker/isolation.h"
 #include "sim/controller/names.h"
 #include "sim/kernel/leniency.h"
 
@@ -30,7 +31,8 @@ void warn_of_crossed_segment(Kernel& kernel, const broker::Partition& partition,
       controller::is_internal_topic(partition.identity().topic))
     return;
   const auto first = std::ranges::find_if(read, [&](const formats::Entry& entry) {
-    return !entry.header.control && !(committed_only && partition.transactions().is_aborted(entry.header));
+    return !entry.header.control &&
+           !(committed_only && broker::is_hidden(partition, entry.header, broker::TransactionKind::kafka));
   });
   if (first == read.end() || first->header.base_offset < *end) return;
   warn_of_difference(

@@ -3,10 +3,12 @@
 
 #include "sim/broker/broker.h"
 #include "sim/broker/failed_creations.h"
+#include "sim/broker/pulsar_rules.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/quotas/throttle.h"
 #include "sim/kafka/server/service.h"
+#include "sim/kafka/server/topic_aliases.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/refusals.h"
@@ -148,6 +150,8 @@ void MetadataRun::create(const std::string& name) {
   if (!context_.service.begin_creation(name)) return;
   const ServiceOptions& options = context_.service.options();
   if (!admit_automatic_creation(context_, options.num_partitions)) return context_.service.end_creation(name);
+  if (broker::PulsarRules* const rules = context_.broker.pulsar_rules())
+    rules->note_partitions(name, options.num_partitions);
   context_.process.spawn(Creation::run(&context_.broker, &context_.service, name, options.num_partitions,
                                        options.default_replication_factor));
 }
@@ -181,13 +185,17 @@ void MetadataRun::answer_one(const TopicQuestion& question, MetadataResponse& re
     return;
   }
   const bool wanted = context_.version() < 4 || request_.allow_auto_topic_creation;
-  const bool creates = context_.service.options().auto_create_topics;
-  if (wanted && creates) {
+  const bool by_kafka = context_.service.options().auto_create_topics;
+  broker::PulsarRules* const rules = context_.broker.pulsar_rules();
+  warn_of_partition_name(context_.broker, name);
+  if (wanted && (rules == nullptr ? by_kafka : rules->admit_automatic_creation(name, by_kafka))) {
     create(name);
+  } else if (!by_kafka) {
+    trace_absence(context_.process, name, "auto.create.topics.enable is false");
   } else {
-    trace_absence(
-        context_.process, name,
-        creates ? "the client does not allow its automatic creation" : "auto.create.topics.enable is false");
+    trace_absence(context_.process, name,
+                  wanted ? "Pulsar's allowAutoTopicCreation is false"
+                         : "the client does not allow its automatic creation");
   }
   response.topics.push_back(unknown(question, ErrorCode::kUnknownTopicOrPartition));
 }

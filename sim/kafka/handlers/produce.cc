@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/broker/border.h"
 #include "sim/broker/broker.h"
+#include "sim/broker/pulsar_rules.h"
 #include "sim/broker/settings.h"
 #include "sim/faults/points.h"
 #include "sim/formats/records/batch_validation.h"
@@ -160,6 +162,11 @@ std::optional<PartitionAnswer> refuse_early(const RequestContext& context, const
   }
   if (found.lookup == Lookup::not_replica) return refused(work.index, ErrorCode::kNotLeaderOrFollower);
   if (!found.partition->settings().entry_format) return refuse_format(context, found, work.index);
+  if (found.partition->settings().is_pulsar_system_topic && broker::is_kop(context.broker.border())) {
+    trace_reason(context.process, found.partition->identity().name(),
+                 error_name(ErrorCode::kInvalidTopicException), "it is a system topic of Pulsar");
+    return refused(work.index, ErrorCode::kInvalidTopicException);
+  }
   return std::nullopt;
 }
 
@@ -323,12 +330,15 @@ FaultSite Parts::site_of(const FaultPoint& point, const ProducePart& part) const
 
 void count_traffic(broker::Broker& broker, const broker::Found& found, ConnectionId connection,
                    std::int32_t record_count, const Slice& records) {
-  if (!broker.traffic().is_on() || found.partition->role() != broker::Role::leader) return;
+  if (found.partition->role() != broker::Role::leader) return;
   broker::ClientTraffic::Counted more;
   more.messages = record_count;
   more.bytes = static_cast<std::int64_t>(records.size());
   more.since_ns = broker.process().now();
-  broker.traffic().produced(found.topic_id, found.partition->identity().index, connection, more);
+  if (broker.traffic().is_on())
+    broker.traffic().produced(found.topic_id, found.partition->identity().index, connection, more);
+  if (broker.pulsar_rules() != nullptr && found.partition->may_have_pulsar_rules())
+    broker.pulsar_rules()->note_produce(*found.partition, more);
 }
 
 // The records are in the log, and their client may never hear of it. Without a rule or a wait it does.
@@ -550,7 +560,9 @@ bool ProduceNow::is_possible() const {
       !(request_.transactional_id &&
         found_.partition->has_open_transaction(header.producer_id, header.producer_epoch)))
     return false;
-  return !found_.is_internal && found_.partition->settings().entry_format && found_.partition->is_clear();
+  const broker::PartitionSettings& settings = found_.partition->settings();
+  return !found_.is_internal && settings.entry_format && !settings.is_pulsar_system_topic &&
+         found_.partition->is_clear();
 }
 
 Slice ProduceNow::carry_out(ConnectionId connection, ByteWriter& scratch) {

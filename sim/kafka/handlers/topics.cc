@@ -1,6 +1,7 @@
 // CreateTopics (19), DeleteTopics (20), CreatePartitions (37): asked of the controller.
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/broker/broker.h"
+#include "sim/broker/pulsar_rules.h"
 #include "sim/config/catalog.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
@@ -120,9 +121,12 @@ Task<Reply> handle_create_topics(RequestContext& context) {
   auto answer = co_await follower.ask(wanted, from_ms(request.timeout_ms));
   if (!answer.ok()) co_return answer_with(refuse_all(request, ErrorCode::kRequestTimedOut));
   co_await follower.catch_up_briefly(answer->end_offset);
+  broker::PulsarRules* const rules = request.validate_only ? nullptr : context.broker.pulsar_rules();
   CreateTopicsResponse response;
-  for (const auto& result : answer->results)
+  for (const auto& result : answer->results) {
     response.topics.push_back(to_result(context.broker.image(), result, context.service.profile().minor));
+    if (rules != nullptr && result.error.ok()) rules->note_partitions(result.name, result.partitions);
+  }
   co_return answer_with(std::move(response));
 }
 
@@ -172,7 +176,12 @@ Task<Reply> handle_create_partitions(RequestContext& context) {
     co_return answer_with(std::move(response));
   }
   co_await follower.catch_up_briefly(answer->end_offset);
+  broker::PulsarRules* const rules = request.validate_only ? nullptr : context.broker.pulsar_rules();
   for (const auto& from : answer->results) {
+    const auto asked =
+        std::ranges::find(wanted.topics, from.name, &controller::CreatePartitions::Topic::name);
+    if (rules != nullptr && from.error.ok() && asked != wanted.topics.end())
+      rules->note_partitions(from.name, asked->count);
     auto& result = response.results.emplace_back();
     result.name = from.name;
     result.error_code = from.error.code;

@@ -5,6 +5,8 @@
 #include <functional>
 #include <utility>
 
+#include "sim/broker/border.h"
+#include "sim/broker/broker.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/topic_aliases.h"
@@ -104,14 +106,17 @@ bool OwnNames::has_namespace(const ConnectionState& client) {
   return name && name->kafka() != name->local;
 }
 
-bool OwnNames::are_needed(const ConnectionState& client, const controller::MetadataImage& image,
-                          Request& request, const Slice& frame) {
+bool OwnNames::are_needed(const ConnectionState& client, const broker::Broker& broker, Request& request,
+                          const Slice& frame) {
   if (!client.spoken_names.empty() || has_namespace(client)) return true;
-  if (frame.text().find('/') == std::string_view::npos && frame.text().find('.') == std::string_view::npos)
+  const std::string_view text = frame.text();
+  if (text.find('/') == std::string_view::npos && text.find('.') == std::string_view::npos &&
+      (!broker::is_kop(broker.border()) || text.find(kFirstPartitionSuffix) == std::string_view::npos))
     return false;
   bool has_alias = false;
   const Rename look = [&](std::string& name) {
-    has_alias = has_alias || resolve_alias(image, name, request.api->name);
+    has_alias = has_alias || resolve_alias(broker.image(), name, request.api->name) ||
+                resolve_first_partition(broker, name, request.api->name);
   };
   rename_topics(request.body.table(), request.body.object(), request.version(), look);
   if (const auto* const join = request.body.get<JoinGroupRequest>();
@@ -136,12 +141,25 @@ std::string OwnNames::resolved(const std::string& name) const {
                                                : resolve_alias(broker_.image(), name, api_).value_or(own);
 }
 
+std::vector<std::string> OwnNames::possible_spellings(const std::string& name) const {
+  std::vector<std::string> all = spellings_of(name);
+  if (!broker::is_kop(broker_.border())) return all;
+  const std::string first = name + std::string(kFirstPartitionSuffix);
+  for (std::string& spelling : spellings_of(first)) all.push_back(std::move(spelling));
+  if (first.starts_with(name_space_)) all.push_back(first.substr(name_space_.size()));
+  return all;
+}
+
 void OwnNames::take(std::string& name) {
   if (name.empty() || controller::is_internal_topic(name)) return;
   const std::string spoken = std::exchange(name, resolved(name));
+  if (std::optional<std::string> topic = resolve_first_partition(broker_, name, api_)) {
+    name = std::move(*topic);
+    first_partitions_.insert(spoken);
+  }
   if (std::vector<std::string>& known = spellings_[name]; std::ranges::count(known, spoken) == 0)
     known.push_back(spoken);
-  for (const std::string& earlier : spellings_of(name)) client_.spoken_names.erase(earlier);
+  for (const std::string& earlier : possible_spellings(name)) client_.spoken_names.erase(earlier);
   if (name != name_space_ + spoken && client_.spoken_names.size() < kMostSpoken &&
       spoken.size() <= kLongestSpoken_bytes)
     client_.spoken_names.insert(spoken);
@@ -149,7 +167,7 @@ void OwnNames::take(std::string& name) {
 
 void OwnNames::give(std::string& name) const {
   if (name.empty() || controller::is_internal_topic(name)) return;
-  for (const std::string& spelling : spellings_of(name)) {
+  for (const std::string& spelling : possible_spellings(name)) {
     if (!client_.spoken_names.contains(spelling)) continue;
     name = spelling;
     return;
@@ -189,6 +207,12 @@ void OwnNames::restore(AnyMessage& answer, Version version) const {
   };
   rename_topics(answer.table(), answer.object(), version, rename);
   rename_in_group(answer, rename);
+  if (auto* const metadata = answer.get<MetadataResponse>()) {
+    for (auto& topic : metadata->topics) {
+      if (topic.partitions.size() > 1 && first_partitions_.contains(topic.name.value_or("")))
+        topic.partitions.resize(1);
+    }
+  }
 }
 
 }  // namespace wt::kafka

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,8 @@ class OwnNames {
   // Most clients have the names of everybody.
   static bool has_namespace(const ConnectionState& client);
   // `frame` holds the bytes of the request.
-  static bool are_needed(const ConnectionState& client, const controller::MetadataImage& image,
-                         Request& request, const Slice& frame);
+  static bool are_needed(const ConnectionState& client, const broker::Broker& broker, Request& request,
+                         const Slice& frame);
   OwnNames(ConnectionState& client, const broker::Broker& broker);
 
   void resolve(Request& request);
@@ -28,6 +29,7 @@ class OwnNames {
 
  private:
   std::string resolved(const std::string& name) const;
+  std::vector<std::string> possible_spellings(const std::string& name) const;
   void take(std::string& name);
   void give(std::string& name) const;
 
@@ -36,7 +38,8 @@ class OwnNames {
   std::string_view api_;
   std::string name_space_;  // "persistent://tenant/namespace/", or empty
   std::map<std::string, std::vector<std::string>>
-      spellings_;  // Those of this request in their order, by topic.
+      spellings_;                           // Those of this request in their order, by topic.
+  std::set<std::string> first_partitions_;  // These spellings name only partition 0.
 };
 
 }  // namespace wt::kafka

@@ -24,6 +24,7 @@
 #include "sim/kafka/server/producer_names.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/server/service.h"
+#include "sim/kafka/server/ursa.h"
 #include "sim/kafka/share/leader.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/refusals.h"
@@ -367,7 +368,7 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
     co_return false;
   }
   std::optional<OwnNames> own_names;
-  if (OwnNames::are_needed(connection, broker_.image(), *request, frame)) {
+  if (OwnNames::are_needed(connection, broker_, *request, frame)) {
     own_names.emplace(connection, broker_).resolve(*request);
     if (ProducerNames* const names = producer_names_of(service_.controls())) names->note_alias();
   }
@@ -413,6 +414,7 @@ void KafkaServer::note(const RequestContext& context) {
 // Between the two fault points of every request. Rules may come while a request is served.
 Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& context,
                                        const OwnNames* own_names) {
+  if (broker_.is_ursa()) warn_if_ursa_lacks(context);
   const FaultRules& rules = broker_.rules();
   FaultNames names;
   FaultDecision before;

@@ -1,9 +1,12 @@
 #include "sim/kafka/server/topic_aliases.h"
 
 #include "absl/strings/str_cat.h"
+#include "sim/broker/border.h"
+#include "sim/broker/broker.h"
 #include "sim/controller/dotted_names.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/kernel/leniency.h"
 
 namespace wt::kafka {
 
@@ -22,6 +25,28 @@ std::optional<std::string> resolve_alias(const controller::MetadataImage& image,
           image, controller::namespace_resource(parsed->tenant + "/" + parsed->name_space)) == nullptr)
     return std::nullopt;
   return parsed->kafka();
+}
+
+std::optional<std::string> resolve_first_partition(const broker::Broker& broker, std::string_view name,
+                                                   std::string_view api) {
+  if (!broker::is_kop(broker.border()) || !name.ends_with(kFirstPartitionSuffix)) return std::nullopt;
+  // These APIs would act on the whole topic, or assign its other partitions.
+  for (const char* part : {"Topic", "CreatePartitions", "Configs", "Acls", "GroupHeartbeat"}) {
+    if (api.find(part) != std::string_view::npos) return std::nullopt;
+  }
+  const std::string_view topic = name.substr(0, name.size() - kFirstPartitionSuffix.size());
+  if (broker.image().topic(name) != nullptr || broker.image().topic(topic) == nullptr) return std::nullopt;
+  return std::string(topic);
+}
+
+void warn_of_partition_name(broker::Broker& broker, std::string_view name) {
+  if (!broker::is_kop(broker.border())) return;
+  const std::optional<controller::PartitionName> split = controller::split_partition_name(name);
+  const controller::TopicState* const topic = split ? broker.image().topic(split->topic) : nullptr;
+  if (topic == nullptr || split->partition >= topic->partition_count()) return;
+  warn_leniently(broker.process().kernel(), std::string(broker::kInteropWarningPrefix) + "partition_name",
+                 "A Kafka client asks for the topic " + std::string(name) +
+                     ". KoP would serve that partition, but Wavetank does so only for partition 0.");
 }
 
 std::vector<std::string> spellings_of(std::string_view name) {

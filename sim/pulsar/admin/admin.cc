@@ -102,6 +102,7 @@ Task<std::optional<http::Response>> Admin::answer(const http::Request& request) 
   if (std::optional<http::Response> refusal = refuse_excess(request)) co_return refusal;
   if (std::optional<http::Response> refusal = refuse_client(request)) co_return refusal;
   http::Response response = co_await run(request, false);
+  if (response.status < 300 && topics_.options().acls_allow) check_kafka_acls(request);
   co_return std::move(response);
 }
 
@@ -120,8 +121,7 @@ Task<http::Response> Admin::run(const http::Request& request, bool from_broker) 
   const Match match = find_route(request);
   if (const std::string_view subject = unimplemented_subject(request, match.route != nullptr);
       !subject.empty()) {
-    const std::string reason = "Wavetank does not implement " + std::string(subject) + " (" + request.method +
-                               " " + request.target.substr(0, request.target.find('?')) + ").";
+    const std::string reason = unimplemented_reason(subject, request);
     warn(process_.kernel(), "Pulsar admin API: " + std::string(subject), reason);
     co_return refuse(501, reason);
   }

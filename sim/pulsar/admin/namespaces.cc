@@ -254,6 +254,9 @@ Task<http::Response> revoke_subscription(Admin& admin, const Call& call) {
 Task<http::Response> unload_all(Admin& admin, const Call& call) {
   if (controller::find_policies(admin.image(), namespace_resource(call.name_space())) == nullptr)
     co_return refuse(404, kAbsent);
+  const std::string_view bundle = call["b"];
+  if (!bundle.empty() && (!bundle.starts_with("0x") || bundle.find("_0x") == std::string_view::npos))
+    co_return refuse(412, "Invalid bundle range: " + std::string(bundle));
   std::vector<controller::MoveLeader> moves;
   admin.image().for_each_topic([&](const controller::TopicState& topic) {
     const auto name = controller::parse_topic_name(topic.name);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/policies/limits.h"
 
 namespace wt::pulsar {
@@ -192,8 +193,11 @@ std::optional<http::Response> take_description(Admin& admin, const json_text::Ob
     changes[quota_key(type)] = std::move(quota);
   }
   const json_text::Object access = members_of(description, "auth_policies");
-  if (!members_of(access, "destination_auth").empty())
-    return refuse(501, "Wavetank does not implement permissions on topics that do not exist yet.");
+  if (!members_of(access, "destination_auth").empty()) {
+    const std::string reason = "Wavetank does not implement permissions on topics that do not exist yet.";
+    warn_leniently(admin.process().kernel(), "Pulsar admin API: destination_auth", reason);
+    return refuse(501, reason);
+  }
   if (auto refusal = take_grants(members_of(access, "namespace_auth"), controller::kRolePolicy, changes))
     return refusal;
   return take_grants(members_of(access, "subscription_auth_roles"), kSubscriptionRolePolicy, changes);

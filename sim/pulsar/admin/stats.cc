@@ -479,7 +479,7 @@ void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWrite
   out.member("publishRateLimitedTimes", stats.times_limited)
       .member("msgChunkPublished", stats.in.total.chunks > 0);
   if (stats.topic_epoch) out.member("topicEpoch", *stats.topic_epoch);
-  out.member("deduplicationStatus", stats.deduplicates ? "Enabled" : "Disabled");
+  if (!options.is_sum) out.member("deduplicationStatus", stats.deduplicates ? "Enabled" : "Disabled");
   if (!stats.owner.empty()) out.member("ownerBroker", stats.owner);
 }
 

@@ -128,6 +128,7 @@ struct StatsOptions {
   bool producers = true;
   bool consumers = true;
   bool earliest_times = false;
+  bool is_sum = false;  // The statistics are those of all partitions together.
 };
 // The members of the object, which stays open for more.
 void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWriter& out);

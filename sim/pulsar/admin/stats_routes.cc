@@ -59,7 +59,9 @@ Task<http::Response> get_partitioned_stats(Admin& admin, const Call& call) {
   const StatsOptions options = options_of(call);
   JsonWriter out;
   out.begin_object();
-  write_stats(sum, options, out);
+  StatsOptions of_sum = options;
+  of_sum.is_sum = true;
+  write_stats(sum, of_sum, out);
   const TopicPlace place = find_topic(admin.image(), call.topic());
   if (place.topic == nullptr) co_return refuse(404, "Partitioned Topic " + call.topic() + " not found");
   write_metadata(*place.topic, out);

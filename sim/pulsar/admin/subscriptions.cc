@@ -4,6 +4,7 @@
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/admin/backlogs.h"
+#include "sim/pulsar/admin/unimplemented.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/stored_entries.h"
 #include "sim/pulsar/topics/subscription_trace.h"
@@ -87,6 +88,9 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
   const TopicPtr& topic = std::get<TopicPtr>(opened);
   const std::string name(call["s"]);
   const std::string_view problem = subscription_name_problem(name);
+  if (name.size() > kLongestSubscriptionName_bytes)
+    co_return refuse_unlike_pulsar(admin.process().kernel(), "subscription names above 512 bytes",
+                                   call.request);
   if (!problem.empty()) co_return refuse(412, std::string(problem));
   if (topic->find(name) != nullptr) co_return refuse(409, "Subscription already exists for topic");
   if (const std::optional<Refusal> full = topic->refuse_further_subscription())

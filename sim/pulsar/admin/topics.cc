@@ -5,6 +5,7 @@
 #include "sim/formats/json/json_writer.h"
 #include "sim/kernel/leniency.h"
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/admin/unimplemented.h"
 #include "sim/pulsar/policies/policies.h"
 #include "sim/pulsar/topics/topic_properties.h"
 
@@ -52,7 +53,8 @@ Task<http::Response> keep_partitions(Admin& admin, const Call& call, std::int64_
   const auto answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
   if (answer->outcome == controller::AlterPolicies::Outcome::done) co_return done();
-  co_return refuse(412, "The namespace takes no more topics");
+  co_return refuse_unlike_pulsar(admin.process().kernel(), "so many non-persistent topics in a namespace",
+                                 call.request);
 }
 
 std::int64_t most_partitions(Admin& admin) {
@@ -60,7 +62,13 @@ std::int64_t most_partitions(Admin& admin) {
   return most > 0 ? std::min(most, kMaxRequestedPartitions) : kMaxRequestedPartitions;
 }
 
-http::Response too_many_partitions(Admin& admin) {
+http::Response too_many_partitions(Admin& admin, const Call& call, std::int64_t count) {
+  const std::int64_t of_pulsar = admin.topics().settings().number("maxNumPartitionsPerPartitionedTopic");
+  if (of_pulsar <= 0 || count <= of_pulsar) {
+    const std::string subject =
+        "topics with more than " + std::to_string(kMaxRequestedPartitions) + " partitions";
+    return refuse_unlike_pulsar(admin.process().kernel(), subject, call.request);
+  }
   return refuse(
       406, "Number of partitions should be less than or equal to " + std::to_string(most_partitions(admin)));
 }
@@ -155,7 +163,7 @@ Task<http::Response> create_partitioned(Admin& admin, const Call& call) {
   const std::optional<std::int64_t> partitions = count ? json_text::to_number(*count) : std::nullopt;
   if (!partitions || properties == nullptr) co_return unreadable();
   if (*partitions <= 0) co_return refuse(406, "Number of partitions should be more than 0");
-  if (*partitions > most_partitions(admin)) co_return too_many_partitions(admin);
+  if (*partitions > most_partitions(admin)) co_return too_many_partitions(admin, call, *partitions);
   http::Response response = co_await create(admin, call, *partitions, properties);
   co_return response;
 }
@@ -201,7 +209,7 @@ Task<http::Response> add_partitions(Admin& admin, const Call& call) {
     co_return refuse(422, "Desired partitions " + std::to_string(*count) +
                               " can't be less than the current partitions " + std::to_string(now) + ".");
   }
-  if (*count > most_partitions(admin)) co_return too_many_partitions(admin);
+  if (*count > most_partitions(admin)) co_return too_many_partitions(admin, call, *count);
   if (place.standing == TopicStanding::in_memory) co_return co_await keep_partitions(admin, call, *count);
   // An earlier try may have ended half-way.
   if (*count == now) co_return co_await admin.spread_subscriptions(call, 1);
@@ -254,7 +262,9 @@ Task<http::Response> delete_single(Admin& admin, const Call& call) {
   const bool by_force = call.flag("force");
   if (place.standing == TopicStanding::in_memory) co_return co_await unload_in_memory(admin, call, by_force);
   if (place.standing != TopicStanding::present) co_return no_topic(call);
-  if (!is_single(*place.topic)) co_return refuse(412, "A partition cannot be deleted without its topic");
+  if (!is_single(*place.topic))
+    co_return refuse_unlike_pulsar(admin.process().kernel(), "deleting one partition of a topic",
+                                   call.request);
   const Uuid topic_id = place.topic->topic_id;
   if (!by_force) {
     const auto topic = co_await admin.topic_of(call, false);
@@ -373,7 +383,8 @@ Task<http::Response> terminate(Admin& admin, const Call& call) {
   if (!topic->is_kept()) co_return refuse(405, "Termination of a non-persistent topic is not allowed");
   const broker::Refusal outcome = co_await topic->terminate();
   if (outcome == broker::Refusal::open_transaction)
-    co_return refuse(409, "Topic " + call.topic() + " has an open transaction");
+    co_return refuse_unlike_pulsar(admin.process().kernel(), "terminating a topic with an open transaction",
+                                   call.request);
   if (outcome != broker::Refusal::none) co_return moved_away();
   JsonWriter out;
   out.begin_object().member("ledgerId", topic->origin().ledger);

@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "sim/formats/http/path_pattern.h"
+#include "sim/kernel/leniency.h"
+#include "sim/pulsar/admin/route.h"
 
 namespace wt::pulsar {
 namespace {
@@ -68,6 +70,17 @@ bool matches(std::string_view pattern, const std::vector<std::string>& path) {
 }
 
 }  // namespace
+
+std::string unimplemented_reason(std::string_view subject, const http::Request& request) {
+  return "Wavetank does not implement " + std::string(subject) + " (" + request.method + " " +
+         request.target.substr(0, request.target.find('?')) + ").";
+}
+
+http::Response refuse_unlike_pulsar(Kernel& kernel, std::string_view subject, const http::Request& request) {
+  const std::string reason = unimplemented_reason(subject, request);
+  warn_leniently(kernel, "Pulsar admin API: " + std::string(subject), reason);
+  return refuse(501, reason);
+}
 
 std::string_view unimplemented_subject(const http::Request& request, bool is_routed) {
   const bool lists_bundle =

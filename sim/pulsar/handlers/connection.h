@@ -146,6 +146,7 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
 
   // producer.cc
   bool on_producer(const Frame& frame);
+  Task<TopicOrRefusal> open_topic(std::string name, bool may_create);
   Task<void> open_producer(std::shared_ptr<Connection> self, std::shared_ptr<const CommandProducer> command,
                            std::uint64_t key);
   Task<bool> prepare_subscription(TopicPtr topic, std::shared_ptr<const CommandProducer> command);

@@ -4,6 +4,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/leniency.h"
+#include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/schemas/types.h"
@@ -96,7 +97,7 @@ bool Connection::is_wanted(std::uint64_t consumer_id, std::uint64_t key) const {
 
 Task<void> Connection::open_consumer([[maybe_unused]] std::shared_ptr<Connection> self,
                                      std::shared_ptr<const CommandSubscribe> command, std::uint64_t key) {
-  const TopicOrRefusal opened = co_await server_.topics().open(command->topic, command->force_topic_creation);
+  const TopicOrRefusal opened = co_await open_topic(command->topic, command->force_topic_creation);
   std::optional<Refusal> refusal;
   if (const Refusal* why = std::get_if<Refusal>(&opened)) {
     refusal = *why;
@@ -203,6 +204,7 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   attached.topic = topic;
   attached.subscription = subscription;
   attached.consumer = consumer;
+  check_acls(server_.topics(), role_, controller::AclOperation::read, command->topic);
   answer_success(command->request_id);
   if (command->sub_type == SubscriptionType::failover)
     process_.spawn(tell_active_soon(shared_from_this(), subscription));

@@ -3,6 +3,7 @@
 #include "sim/controller/policies.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/leniency.h"
+#include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -82,6 +83,7 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
         break;
       }
       if (creation.partitions > 0 && place.standing == TopicStanding::absent) {
+        check_acls(server_.topics(), role_, controller::AclOperation::create, command->topic);
         process_.spawn(create_and_respond(server_.topics(), shared_from_this(), command->topic,
                                           creation.partitions, command->request_id));
         return true;

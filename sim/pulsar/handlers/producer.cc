@@ -5,6 +5,7 @@
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/leniency.h"
+#include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/transactions/transactions.h"
 
@@ -74,9 +75,17 @@ Task<bool> Connection::prepare_subscription(TopicPtr topic, std::shared_ptr<cons
   co_return topic->is_open();
 }
 
+Task<TopicOrRefusal> Connection::open_topic(std::string name, bool may_create) {
+  const bool is_new = find_topic(server_.broker().image(), name).standing == TopicStanding::absent;
+  TopicOrRefusal opened = co_await server_.topics().open(name, may_create);
+  if (is_new && std::holds_alternative<TopicPtr>(opened))
+    check_acls(server_.topics(), role_, controller::AclOperation::create, name);
+  co_return opened;
+}
+
 Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection> self,
                                      std::shared_ptr<const CommandProducer> command, std::uint64_t key) {
-  TopicOrRefusal opened = co_await server_.topics().open(command->topic, true);
+  TopicOrRefusal opened = co_await open_topic(command->topic, true);
   Slice schema_version;
   if (const TopicPtr* topic = std::get_if<TopicPtr>(&opened)) {
     const TopicPtr kept = *topic;
@@ -131,6 +140,7 @@ Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection
   producer.metadata = command->metadata;
   producer.schema_version = std::move(schema_version);
   producer.name = command->producer_name ? *command->producer_name : server_.new_name();
+  check_acls(server_.topics(), role_, controller::AclOperation::write, command->topic);
   publisher.topic->add_producer(publisher.producer, *command);
 }
 
@@ -229,6 +239,7 @@ bool Connection::on_send(const Frame& frame) {
     process_.trace(is_chunk ? "pulsar.entry.chunked"_label : "pulsar.entry.unconvertible"_label,
                    identity.index, stream_.id(), hash_text(identity.topic));
   }
+  check_topic_configs(server_.broker(), *publisher.topic->shared_partition(), entry);
   publisher.topic->throttles().published(process_.now(), metadata->message_count(),
                                          static_cast<std::int64_t>(message->entry.size()));
   publisher.topic->publish(std::move(publish), std::move(entry));

@@ -13,9 +13,15 @@
 namespace wt::pulsar {
 namespace {
 
+namespace setting_table {
+using enum config::Reach;
 constexpr SettingDef kSettings[] = {
 #include "sim/pulsar/policies/setting_table.inc"
 };
+}  // namespace setting_table
+using setting_table::kSettings;
+static_assert(std::ranges::count(kSettings, config::Reach(), &SettingDef::for_kafka) == 0,
+              "Every setting must say what it means for Kafka clients.");
 
 std::optional<std::int64_t> whole_number(std::string_view text) {
   std::int64_t number = 0;

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/config/reach.h"
 #include "sim/controller/image.h"
 
 namespace wt::pulsar {
@@ -21,6 +22,7 @@ struct SettingDef {
   std::string_view fallback;
   // 'e' says that it has an effect, and 'd' that the admin API can change it.
   std::string_view marks;
+  config::Reach for_kafka;
 
   bool has_effect() const { return marks.find('e') != std::string_view::npos; }
   bool is_dynamic() const { return marks.find('d') != std::string_view::npos; }

@@ -146,6 +146,15 @@ void take_settings(const BrokerSettings& settings, TopicLimits& limits) {
 
 }  // namespace
 
+Rate broker_publish_rate(const BrokerSettings& settings) {
+  return {settings.number("brokerPublisherThrottlingMaxMessageRate"),
+          settings.number("brokerPublisherThrottlingMaxByteRate"), 1};
+}
+
+Rate broker_dispatch_rate(const BrokerSettings& settings) {
+  return {settings.number("dispatchThrottlingRateInMsg"), settings.number("dispatchThrottlingRateInByte"), 1};
+}
+
 std::int64_t default_quota_bytes(const BrokerSettings& settings) {
   const absl::int128 millionths_gb = settings.millionths("backlogQuotaDefaultLimitGB");
   if (millionths_gb == 0) return settings.number("backlogQuotaDefaultLimitBytes");

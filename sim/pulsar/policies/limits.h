@@ -91,6 +91,9 @@ struct TopicLimits {
   }
 };
 
+// All topics of a broker share these rates.
+Rate broker_publish_rate(const BrokerSettings& settings);
+Rate broker_dispatch_rate(const BrokerSettings& settings);
 std::int64_t default_quota_bytes(const BrokerSettings& settings);
 // Returns how many acknowledged ranges the record of a subscription holds.
 std::size_t stored_ack_ranges(const BrokerSettings& settings);

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/config/reach.h"
 #include "sim/controller/image.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
@@ -18,6 +19,7 @@
 namespace wt::pulsar {
 
 struct PolicyRow {
+  config::Reach for_kafka;
   std::string_view name_space;  // its name in a namespace's path; empty: only topics have it
   std::string_view topic;       // … in a topic's path; empty: only namespaces have it
   // Its name in the description of a namespace. With '?' before it, it is left out while it is not set; with

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/broker/isolation.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/leniency.h"
@@ -41,6 +42,12 @@ void Subscription::wake() {
   if (consumers_.empty() && !may_step_over()) return;
   running_ = true;
   process_.spawn(run(shared_from_this()));
+}
+
+void Subscription::warn_if_held() const {
+  const auto has_permits = [](const auto& consumer) { return consumer->permits > 0; };
+  if (!running_ && !closed_ && std::ranges::any_of(consumers_, has_permits))
+    broker::warn_if_held(*partition_, broker::TransactionKind::pulsar);
 }
 
 Task<void> Subscription::run([[maybe_unused]] std::shared_ptr<Subscription> self) {
@@ -215,6 +222,7 @@ Task<bool> Subscription::read_and_send() {
     read = std::move(*result);
     send_returned();  // what came back meanwhile goes first
   }
+  if (read.entries.empty()) broker::warn_if_held(*partition_, broker::TransactionKind::pulsar);
   bool all_sent = !read.entries.empty();
   for (auto entry = read.entries.begin(); all_sent && entry != read.entries.end(); ++entry)
     all_sent = send_entry(*entry);

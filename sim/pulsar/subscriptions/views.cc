@@ -1,18 +1,15 @@
 #include "sim/pulsar/subscriptions/views.h"
 
-#include <algorithm>
+#include "sim/broker/isolation.h"
 
 namespace wt::pulsar {
 
 bool is_aborted(const broker::Partition& partition, const formats::EntryHeader& header) {
-  return partition.transactions().is_aborted(header);
+  return broker::is_hidden(partition, header, broker::TransactionKind::pulsar);
 }
 
-// The last stable offset is never before the start of the log, which may lie inside a batch that is not
-// stable.
 std::int64_t shown_before(const broker::Partition& partition) {
-  const std::int64_t stable = partition.last_stable_offset();
-  return std::min(stable, partition.transactions().first_unstable_offset().value_or(stable));
+  return broker::stable_end(partition, broker::TransactionKind::pulsar);
 }
 
 std::shared_ptr<const EntryViews> Views::of(const formats::Entry& entry) {
@@ -24,6 +21,7 @@ std::shared_ptr<const EntryViews> Views::of(const formats::Entry& entry) {
   made->entry = entry;
   if (!entry.header.control && !is_aborted(*partition_, entry.header))
     made->views = formats::project_pulsar(entry);
+  if (made->views.empty()) broker::warn_if_hidden(*partition_, entry.header, broker::TransactionKind::pulsar);
   latest_ = made;
   return made;
 }

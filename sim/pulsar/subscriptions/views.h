@@ -22,7 +22,7 @@ class Views {
  public:
   explicit Views(std::shared_ptr<const broker::Partition> partition) : partition_(std::move(partition)) {}
 
-  // The entry must lie below the last stable offset.
+  // The entry must lie below shown_before().
   std::shared_ptr<const EntryViews> of(const formats::Entry& entry);
 
  private:
@@ -30,9 +30,9 @@ class Views {
   std::weak_ptr<const EntryViews> latest_;
 };
 
-// Whether it was written in a transaction that was aborted.
+// Whether it was written in an aborted transaction that Pulsar clients respect.
 bool is_aborted(const broker::Partition& partition, const formats::EntryHeader& header);
-// Entries that begin before this offset belong to no open transaction.
+// Entries that begin before this offset belong to no open transaction that they respect.
 std::int64_t shown_before(const broker::Partition& partition);
 
 }  // namespace wt::pulsar

@@ -1,5 +1,6 @@
 #include "sim/pulsar/topics/positions.h"
 
+#include "sim/broker/isolation.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/leniency.h"
 #include "sim/pulsar/subscriptions/views.h"
@@ -66,6 +67,7 @@ Task<std::int64_t> first_at(Process& process, std::shared_ptr<broker::Partition>
 // behind it.
 Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
                                                        std::shared_ptr<broker::Partition> partition) {
+  broker::warn_if_held(*partition, broker::TransactionKind::pulsar);
   std::int64_t end = partition->ordinals().end;
   for (std::int64_t length = 1; end > partition->ordinals().start; length *= 2) {
     const std::int64_t begin = std::max(partition->ordinals().start, end - length);
@@ -74,6 +76,7 @@ Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
       const std::optional<formats::Entry> entry =
           co_await read_one(process, partition, ordinal, Among::shown);
       if (!entry) break;
+      broker::warn_if_hidden(*partition, entry->header, broker::TransactionKind::pulsar);
       const bool is_shown = !is_aborted(*partition, entry->header);
       if (const auto place = formats::last_place(*entry); place && is_shown) last = place;
       ordinal = entry->header.next_ordinal();

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/broker/border.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/topics/subscription_trace.h"
 #include "sim/pulsar/wire/commands_connect.h"
@@ -49,7 +50,15 @@ void Topic::on_partition_changed(const broker::PartitionChange& change) {
   if (open_epoch_ >= 0 && (!leads || change.to.leader_epoch != open_epoch_)) close_clients();
   changed_.notify_all();
   const bool is_trimmed = change.to.log_start != change.from.log_start;
-  if (!is_trimmed && change.to.last_stable == change.from.last_stable) return;
+  const bool has_grown = change.to.high_watermark != change.from.high_watermark;
+  // With interop=kop, the LSO says nothing about what Pulsar's consumers may get.
+  const bool shows_more = change.to.last_stable != change.from.last_stable ||
+                          (has_grown && broker::is_kop(partition_->settings().border));
+  if (!is_trimmed && !shows_more) {
+    for (auto one = subscriptions_.begin(); has_grown && one != subscriptions_.end(); ++one)
+      one->second->warn_if_held();
+    return;
+  }
   for (const auto& [name, subscription] : subscriptions_) {
     // Nobody can acknowledge any more what an administrator has deleted.
     if (is_trimmed && (compaction_ == nullptr || !compaction_->protects(*subscription)))

@@ -186,6 +186,9 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // Lets subscriptions go on over what is too old or too much, as the limits say; ends those that nobody
   // uses.
   Task<void> care(std::shared_ptr<Topic> self, const DueChecks& due);
+  // Of the durable subscriptions; the end without one.
+  std::int64_t first_unacked() const;
+  Task<bool> exceeds_age();
 
   void on_partition_changed(const broker::PartitionChange& change) override;
 
@@ -196,11 +199,8 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   Task<void> open(std::int32_t epoch, std::shared_ptr<Topic> self);
   void adopt(const std::shared_ptr<Subscription>& subscription);
   SubscriptionLimits limits_of_subscription() const;
-  // Of the durable subscriptions; the end without one.
-  std::int64_t first_unacked() const;
   bool has_backlog() const { return first_unacked() < partition_->ordinals().end; }
   Task<bool> exceeds_size();
-  Task<bool> exceeds_age();
   bool leads(std::int32_t epoch) const;
   enum class TakeOver : std::uint8_t { done, disturbed, too_late };
   Task<TakeOver> take_over(std::int32_t epoch, std::map<std::string, std::shared_ptr<Cursor>>& found);

@@ -46,10 +46,9 @@ bool is_single(const controller::TopicState& topic) {
 }
 
 std::string_view subscription_name_problem(std::string_view name) {
-  constexpr std::size_t kLongest_bytes = 512;  // it becomes part of a key in the metadata store
   if (name.empty()) return "Empty subscription name";
   if (name == kKafkaSubscription) return "Subscription name is reserved for Kafka clients";
-  return name.size() > kLongest_bytes ? "Subscription name is longer than 512 bytes" : "";
+  return name.size() > kLongestSubscriptionName_bytes ? "Subscription name is longer than 512 bytes" : "";
 }
 
 std::string full_name(std::string_view kafka_name) {

@@ -58,6 +58,7 @@ TopicPtr Topics::load(const TopicPlace& place, std::shared_ptr<broker::Partition
   TopicPtr& topic = loaded_[{place.topic->topic_id, place.partition}];
   // A replica that was reassigned away and back is another object, and the former one stays shut.
   if (topic == nullptr || topic->shared_partition() != partition) {
+    partition->set_may_have_pulsar_rules(true);
     topic = std::make_shared<Topic>(
         process_, broker_.rules(), cursors_, std::move(partition), std::move(name), place.partition_index,
         stream::cursor_prefix(broker_.cluster_id(), {place.topic->topic_id, place.partition}));
@@ -171,10 +172,8 @@ void Topics::on_metadata(const controller::ImagePtr& before, const controller::I
   using controller::TopicState;
   const BrokerSettings given(*now, options_.settings);
   cursors_.set_most_ranges(stored_ack_ranges(given));
-  publish_limiter_->set({given.number("brokerPublisherThrottlingMaxMessageRate"),
-                         given.number("brokerPublisherThrottlingMaxByteRate"), 1});
-  dispatch_limiter_->set(
-      {given.number("dispatchThrottlingRateInMsg"), given.number("dispatchThrottlingRateInByte"), 1});
+  publish_limiter_->set(broker_publish_rate(given));
+  dispatch_limiter_->set(broker_dispatch_rate(given));
   CareNeeds needs(*now, options_.settings);
   const auto update = [&](const TopicState& topic) {
     take_policies(*now, topic);

@@ -1,6 +1,7 @@
 // The topics that this broker serves to Pulsar clients, loaded when the first client asks.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <variant>
 
 #include "sim/broker/broker.h"
+#include "sim/controller/acls.h"
 #include "sim/network/continuation.h"
 #include "sim/objects/client.h"
 #include "sim/pulsar/policies/broker_settings.h"
@@ -33,6 +35,8 @@ struct TopicsOptions {
   std::map<std::pair<controller::BrokerId, std::string>, controller::Endpoint> extra_endpoints;
   // The cluster keeps the subjects of clients' certificates here, by connection.
   const std::map<ConnectionId, std::string>* certificate_subjects = nullptr;
+  // Whether a Kafka client of that user could do this to the topic. It is empty without Kafka's authorizer.
+  std::function<bool(std::string_view user, controller::AclOperation, std::string_view topic)> acls_allow;
 };
 
 using TopicPtr = std::shared_ptr<Topic>;
