@@ -4,7 +4,7 @@
 #include <wavetank/cluster.h>
 
 // sample: fencing
-TEST_CASE("A zombie is fenced, and Pulsar never shows its order") {
+TEST_CASE("A zombie is fenced, and its order is never billed") {
   wavetank::Cluster tank;  // Three brokers now listen on loopback.
   tank.create_topic("orders");
   tank.create_topic("payments");
@@ -16,8 +16,8 @@ TEST_CASE("A zombie is fenced, and Pulsar never shows its order") {
   successor.pay("coffee");
 
   CHECK_THROWS(zombie.pay("tea"));
-  Warehouse warehouse(tank.pulsar_url());  // Warehouse uses Pulsar's client.
-  CHECK(warehouse.next_order() == "coffee");
+  Billing billing(tank.client_config());  // Billing is a read_committed consumer.
+  CHECK(billing.next_order() == "coffee");
 }
 // end of sample
 
@@ -38,20 +38,35 @@ TEST_CASE("An order survives a leader crash") {
 }
 // end of sample
 
-// sample: interop
-TEST_CASE("A Pulsar consumer gets an order once Kafka has committed it") {
+// sample: last_stable_offset
+TEST_CASE("An order is billed once it is committed") {
   wavetank::Cluster tank;
   tank.create_topic("orders");
   tank.create_topic("payments");
-  Warehouse warehouse(tank.pulsar_url());
+  Billing billing(tank.client_config());  // Billing is a read_committed consumer.
   Shop shop(tank.client_config());
 
   shop.order("tea");
   CHECK(tank.partition("orders").hw == 1);   // The order is stored,
-  CHECK(tank.partition("orders").lso == 0);  // but consumers stop before it.
+  CHECK(tank.partition("orders").lso == 0);  // but billing stops before it.
   shop.pay("tea");
 
-  CHECK(warehouse.next_order() == "tea");
+  CHECK(billing.next_order() == "tea");
+}
+// end of sample
+
+// sample: interop
+TEST_CASE("A Pulsar consumer gets the key and the header of a Kafka record") {
+  wavetank::Cluster tank;
+  tank.create_topic("shipments", {.entry_format = "pulsar_non_batched"});
+  Warehouse warehouse(tank.pulsar_url());  // Warehouse uses Pulsar's client.
+
+  ship(tank.client_config(), "ann", "tea", "post");  // This uses librdkafka.
+
+  const pulsar::Message shipment = warehouse.next_shipment();
+  CHECK(shipment.getDataAsString() == "tea");
+  CHECK(shipment.getOrderingKey() == "ann");
+  CHECK(shipment.getProperty("carrier") == "post");
 }
 // end of sample
 

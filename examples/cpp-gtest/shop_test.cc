@@ -13,7 +13,7 @@ class ShopTest : public testing::Test {
   wavetank::Cluster tank;
 };
 
-TEST_F(ShopTest, AZombieIsFencedAndPulsarNeverShowsItsOrder) {
+TEST_F(ShopTest, AZombieIsFencedAndItsOrderIsNeverBilled) {
   Shop zombie(tank.client_config());
   zombie.order("tea");
   Shop successor(tank.client_config());
@@ -21,7 +21,7 @@ TEST_F(ShopTest, AZombieIsFencedAndPulsarNeverShowsItsOrder) {
   successor.pay("coffee");
 
   EXPECT_THROW(zombie.pay("tea"), std::runtime_error);
-  EXPECT_EQ(Warehouse(tank.pulsar_url()).next_order(), "coffee");
+  EXPECT_EQ(Billing(tank.client_config()).next_order(), "coffee");
 }
 
 TEST_F(ShopTest, AnOrderSurvivesALeaderCrash) {
@@ -36,8 +36,8 @@ TEST_F(ShopTest, AnOrderSurvivesALeaderCrash) {
   EXPECT_EQ(tank.records("orders").size(), 1U);
 }
 
-TEST_F(ShopTest, APulsarConsumerGetsAnOrderOnceKafkaHasCommittedIt) {
-  Warehouse warehouse(tank.pulsar_url());
+TEST_F(ShopTest, AnOrderIsBilledOnceItIsCommitted) {
+  Billing billing(tank.client_config());
   Shop shop(tank.client_config());
 
   shop.order("tea");
@@ -45,7 +45,19 @@ TEST_F(ShopTest, APulsarConsumerGetsAnOrderOnceKafkaHasCommittedIt) {
   EXPECT_EQ(tank.partition("orders").lso, 0);
   shop.pay("tea");
 
-  EXPECT_EQ(warehouse.next_order(), "tea");
+  EXPECT_EQ(billing.next_order(), "tea");
+}
+
+TEST_F(ShopTest, APulsarConsumerGetsTheKeyAndTheHeaderOfAKafkaRecord) {
+  tank.create_topic("shipments");
+  Warehouse warehouse(tank.pulsar_url());
+
+  ship(tank.client_config(), "ann", "tea", "post");
+
+  const pulsar::Message shipment = warehouse.next_shipment();
+  EXPECT_EQ(shipment.getDataAsString(), "tea");
+  EXPECT_EQ(shipment.getOrderingKey(), "ann");
+  EXPECT_EQ(shipment.getProperty("carrier"), "post");
 }
 
 TEST_F(ShopTest, ASaleIsStoredOnce) {

@@ -27,23 +27,40 @@ func open(t *testing.T, tank *wavetank.Tank) *Shop {
 	return shop
 }
 
-// firstOrder returns the first order that a Pulsar consumer gets.
+// firstOrder returns the first order that a read_committed Kafka consumer gets.
 func firstOrder(t *testing.T, tank *wavetank.Tank) string {
+	billing, err := kgo.NewClient(kgo.SeedBrokers(tank.Brokers()...), kgo.ConsumeTopics("orders"),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	must(t, err)
+	defer billing.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	for {
+		fetches := billing.PollRecords(ctx, 1)
+		must(t, fetches.Err())
+		if orders := fetches.Records(); len(orders) > 0 {
+			return string(orders[0].Value)
+		}
+	}
+}
+
+// firstShipment returns the first shipment that a Pulsar consumer gets.
+func firstShipment(t *testing.T, tank *wavetank.Tank) pulsar.Message {
 	client, err := pulsar.NewClient(pulsar.ClientOptions{URL: tank.PulsarURL})
 	must(t, err)
 	defer client.Close()
-	consumer, err := client.Subscribe(pulsar.ConsumerOptions{Topic: "orders", SubscriptionName: "warehouse",
+	consumer, err := client.Subscribe(pulsar.ConsumerOptions{Topic: "shipments", SubscriptionName: "warehouse",
 		SubscriptionInitialPosition: pulsar.SubscriptionPositionEarliest})
 	must(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	message, err := consumer.Receive(ctx)
 	must(t, err)
-	return string(message.Payload())
+	return message
 }
 
 // sample: fencing
-func TestAZombieIsFencedAndPulsarNeverShowsItsOrder(t *testing.T) {
+func TestAZombieIsFencedAndItsOrderIsNeverBilled(t *testing.T) {
 	tank := wavetank.Start(t, wavetank.Topics("orders", "payments"))
 	zombie, successor := open(t, tank), open(t, tank) // They have one transactional id.
 	must(t, zombie.Order(t.Context(), "tea"))         // Its transaction stays open.
@@ -54,7 +71,7 @@ func TestAZombieIsFencedAndPulsarNeverShowsItsOrder(t *testing.T) {
 		t.Errorf("the zombie got %v", err)
 	}
 	if order := firstOrder(t, tank); order != "coffee" {
-		t.Errorf("the Pulsar consumer got %q", order)
+		t.Errorf("the read_committed consumer got %q", order)
 	}
 }
 
@@ -77,20 +94,40 @@ func TestAnOrderSurvivesALeaderCrash(t *testing.T) {
 
 // end of sample
 
-// sample: interop
-func TestPulsarGetsAnOrderOnceKafkaHasCommittedIt(t *testing.T) {
+// sample: last_stable_offset
+func TestAnOrderIsBilledOnceItIsCommitted(t *testing.T) {
 	tank := wavetank.Start(t, wavetank.Topics("orders", "payments"))
 	shop := open(t, tank)
 
 	must(t, shop.Order(t.Context(), "tea"))
-	// The order is stored, but consumers stop before it.
+	// The order is stored, but read_committed consumers stop before it.
 	if state := tank.Partition("orders", 0); state.HW != 1 || state.LSO != 0 {
 		t.Errorf("got %+v", state)
 	}
 	must(t, shop.Pay(t.Context(), "tea"))
 
 	if order := firstOrder(t, tank); order != "tea" {
-		t.Errorf("the Pulsar consumer got %q", order)
+		t.Errorf("the read_committed consumer got %q", order)
+	}
+}
+
+// end of sample
+
+// sample: interop
+func TestPulsarGetsTheKeyAndTheHeaderOfAKafkaRecord(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("shipments"))
+	producer, err := kgo.NewClient(kgo.SeedBrokers(tank.Brokers()...))
+	must(t, err)
+	defer producer.Close()
+
+	record := &kgo.Record{Topic: "shipments", Key: []byte("ann"), Value: []byte("tea"),
+		Headers: []kgo.RecordHeader{{Key: "carrier", Value: []byte("post")}}}
+	must(t, producer.ProduceSync(t.Context(), record).FirstErr())
+
+	shipment := firstShipment(t, tank) // This uses a Pulsar consumer.
+	item, key, carrier := shipment.Payload(), shipment.OrderingKey(), shipment.Properties()["carrier"]
+	if string(item) != "tea" || key != "ann" || carrier != "post" {
+		t.Errorf("got %q for %q by %q", item, key, carrier)
 	}
 }
 

@@ -13,6 +13,8 @@ namespace {
 
 namespace json = cluster::json;
 
+constexpr const char* kBillingPoll = R"({"do":"poll","client":"billing","topic":"orders","partition":0})";
+
 // Tells the story and keeps count of what was not as promised.
 class Story {
  public:
@@ -35,12 +37,13 @@ class Story {
   // These two stop at the first request that fails.
   std::string error_of(std::initializer_list<const char*> requests);
   bool perform(std::initializer_list<const char*> requests);
-  std::string poll_pulsar();
+  std::string poll(const char* request);
 
   bool open_transaction();
   bool take_over_through_a_crash();
   bool wake_the_zombie();
   bool consume();
+  bool read_with_pulsar();
   bool replay_run();
 
   Session& session_;
@@ -77,8 +80,8 @@ bool Story::perform(std::initializer_list<const char*> requests) {
   return error.empty() || promise(false, "a command failed with " + error);
 }
 
-std::string Story::poll_pulsar() {
-  const json::object response = call(R"({"do":"poll","client":"warehouse"})");
+std::string Story::poll(const char* request) {
+  const json::object response = call(request);
   if (!response.contains("records")) return json::serialize(response);
   std::string values;
   for (const json::value& record : response.at("records").as_array())
@@ -89,16 +92,16 @@ std::string Story::poll_pulsar() {
 bool Story::open_transaction() {
   step("A Kafka producer writes \"tea\" in a transaction, and stalls before its commit.");
   if (!perform({R"({"do":"create_topic","name":"orders","partitions":1,"replication_factor":3})",
-                R"({"do":"add_client","name":"warehouse",
-                    "pulsar_consumer":{"topic":"orders","subscription":"warehouse"}})",
+                R"({"do":"add_client","name":"billing",
+                    "kafka_consumer":{"isolation":"read_committed"}})",
                 R"({"do":"add_client","name":"zombie","kafka_producer":{"transactional_id":"shop"}})",
                 R"({"do":"begin_transaction","client":"zombie"})",
                 R"({"do":"send","client":"zombie","topic":"orders","value":["tea"]})"}))
     return false;
   const cluster::PartitionView view = partition();
   promise(view.hw == 1 && view.lso == 0, offsets_of(view) + ": the open transaction holds consumers back");
-  const std::string values = poll_pulsar();
-  return promise(values == " nothing", "a Pulsar consumer of the same topic gets" + values);
+  const std::string values = poll(kBillingPoll);
+  return promise(values == " nothing", "a read_committed consumer gets" + values);
 }
 
 bool Story::take_over_through_a_crash() {
@@ -127,14 +130,26 @@ bool Story::wake_the_zombie() {
 }
 
 bool Story::consume() {
-  step("The aborted record is in the log, but Pulsar never shows it.");
+  step("The aborted record is in the log, but is never shown as committed.");
   const StatusOr<std::vector<ClientRecord>> records = client_.fetch("orders", 0, 0);
   if (!records.ok()) return promise(false, "records were read: " + std::string(message_of(records.status())));
   std::string text;
   for (const ClientRecord& record : *records) text += " \"" + record.value + "\"";
   promise(text == R"( "tea" "coffee")", "a read_uncommitted Fetch over a real socket gets" + text);
-  const std::string values = poll_pulsar();
-  return promise(values == R"( "coffee")", "the Pulsar consumer gets" + values);
+  const std::string values = poll(kBillingPoll);
+  return promise(values == R"( "coffee")", "the read_committed consumer gets" + values);
+}
+
+bool Story::read_with_pulsar() {
+  step("A Kafka producer writes \"parcel\" to another topic, which Pulsar clients share.");
+  if (!perform({R"({"do":"create_topic","name":"shipments","partitions":1})",
+                R"({"do":"add_client","name":"warehouse",
+                    "pulsar_consumer":{"topic":"shipments","subscription":"warehouse"}})",
+                R"({"do":"add_client","name":"packer","kafka_producer":{}})",
+                R"({"do":"send","client":"packer","topic":"shipments","value":["parcel"]})"}))
+    return false;
+  const std::string values = poll(R"({"do":"poll","client":"warehouse"})");
+  return promise(values == R"( "parcel")", "a Pulsar consumer gets" + values);
 }
 
 bool Story::replay_run() {
@@ -155,7 +170,8 @@ bool Story::replay_run() {
 }
 
 bool Story::tell() {
-  (void)(open_transaction() && take_over_through_a_crash() && wake_the_zombie() && consume());
+  (void)(open_transaction() && take_over_through_a_crash() && wake_the_zombie() && consume() &&
+         read_with_pulsar());
   replay_run();
   say(broken_ == 0 ? "\nAll checks passed." : "\n" + std::to_string(broken_) + " checks failed.");
   return broken_ == 0;

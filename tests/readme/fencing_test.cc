@@ -5,7 +5,7 @@
 
 namespace sim = wavetank::sim;
 
-TEST_CASE("Under any fault, a zombie is fenced and Pulsar never shows its record") {
+TEST_CASE("Under any fault, a zombie is fenced and its record is never read") {
   const sim::Result result = sim::Campaign().run([](sim::Run& run) {
     run.cluster().create_topic("orders");
     sim::Producer zombie(run, "shop");  // Both Kafka producers have this transactional id.
@@ -14,7 +14,7 @@ TEST_CASE("Under any fault, a zombie is fenced and Pulsar never shows its record
     if (wrote && successor.begin()) run.expect(!zombie.commit(), "zombie.committed");
 
     run.heal();
-    sim::PulsarConsumer audit(run, "orders", "audit");
+    sim::Consumer audit(run, "audit", {"orders"});  // It reads only committed records.
     run.expect(audit.poll().empty(), "zombie.visible");
   });
   INFO(result.report());

@@ -310,10 +310,11 @@ TEST_CASE("the demonstration keeps its promises") {
   INFO(story);
   CHECK(demo.wait() == 0);
   CHECK(story.find("FAILED:") == std::string::npos);
-  for (const char* part : {"LSO 0", "is dead", "PRODUCER_FENCED", "the Pulsar consumer gets \"coffee\"\n",
-                           "events are identical", "All checks passed."})
+  for (const char* part :
+       {"LSO 0", "is dead", "PRODUCER_FENCED", "read_committed consumer gets \"coffee\"\n",
+        "a Pulsar consumer gets \"parcel\"\n", "events are identical", "All checks passed."})
     CHECK(story.find(part) != std::string::npos);
-  CHECK(std::ranges::count(story, '\n') <= 24);
+  CHECK(std::ranges::count(story, '\n') <= 27);
 }
 
 TEST_CASE("the version") {

@@ -1,24 +1,24 @@
 package shop;
 
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.pulsar.client.api.Message;
 import org.springframework.pulsar.annotation.PulsarListener;
 import org.springframework.stereotype.Service;
 
-/** Reads the same orders with Pulsar's client. */
+/** Reads the shipments with Pulsar's client. */
 @Service
 public class Warehouse {
-  private final BlockingQueue<String> orders = new LinkedBlockingQueue<>(1000);
+  private final BlockingQueue<Message<byte[]>> shipments = new LinkedBlockingQueue<>(1000);
 
-  @PulsarListener(topics = "orders", subscriptionName = "warehouse")
-  void receive(byte[] order) throws InterruptedException {
-    orders.put(new String(order, StandardCharsets.UTF_8));
+  @PulsarListener(topics = "shipments", subscriptionName = "warehouse")
+  void receive(Message<byte[]> shipment) throws InterruptedException {
+    shipments.put(shipment);
   }
 
-  /** Returns the next order, or null after 30 seconds. */
-  public String nextOrder() throws InterruptedException {
-    return orders.poll(30, TimeUnit.SECONDS);
+  /** Returns the next shipment, or null after 30 seconds. */
+  public Message<byte[]> nextShipment() throws InterruptedException {
+    return shipments.poll(30, TimeUnit.SECONDS);
   }
 }
