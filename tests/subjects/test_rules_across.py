@@ -31,29 +31,30 @@ class RuleTest(ClientTest):
 class PulsarRules(RuleTest):
     def test_a_kafka_client_that_passes_a_policy_is_warned(self):
         self.serve("--strict")
-        for rule, policy, value, act in (
-                ("encryptionRequired", "encryptionRequired", True, self.write),
-                ("publishRate", "publishRate", {"publishThrottlingRateInMsg": 1},
+        schema = "schemas/public/schemaValidationEnforced/t/schema"
+        for rule, value, act in (
+                ("encryptionRequired", True, self.write),
+                ("publishRate", {"publishThrottlingRateInMsg": 1},
                  lambda topic: [self.write(topic, *"a" * 99) for _ in range(2)]),
-                ("dispatchRate", "dispatchRate", {"dispatchThrottlingRateInMsg": 1, "ratePeriodInSecond": 1},
+                ("dispatchRate", {"dispatchThrottlingRateInMsg": 1, "ratePeriodInSecond": 1},
                  lambda topic: (self.write(topic, *"abcde"), self.fetch(topic))),
-                ("maxProducersPerTopic", "maxProducersPerTopic", 1,
+                ("maxProducersPerTopic", 1,
                  lambda topic: (self.pulsar.create_producer(topic), self.write(topic))),
-                ("maxConsumersPerTopic", "maxConsumersPerTopic", 1,
+                ("maxConsumersPerTopic", 1,
                  lambda topic: (self.subscribe(topic), self.write(topic), self.fetch(topic))),
-                ("backlogQuota", "backlogQuota", {"limitSize": 10, "policy": "producer_exception"},
+                ("backlogQuota", {"limitSize": 10, "policy": "producer_exception"},
                  lambda topic: (self.subscribe(topic), self.write(topic), self.write(topic))),
-                ("schemaValidationEnforced", "schemaValidationEnforced", True,
-                 lambda topic: (self.admin("POST", f"schemas/public/{rule}/t/schema", upload(REQUIRED)), self.write(topic))),
-                ("autoTopicCreation", "autoTopicCreation", {"allowAutoTopicCreation": False},
+                ("schemaValidationEnforced", True,
+                 lambda topic: (self.admin("POST", schema, upload(REQUIRED)), self.write(topic))),
+                ("autoTopicCreation", {"allowAutoTopicCreation": False},
                  lambda topic: self.write(topic + "ypo")),
-                ("maxTopicsPerNamespace", "maxTopicsPerNamespace", 1, lambda topic: self.write(topic + "wo"))):
+                ("maxTopicsPerNamespace", 1, lambda topic: self.write(topic + "wo"))):
             with self.subTest(rule):
                 topic = f"persistent://public/{rule}/t"
                 self.admin("PUT", f"namespaces/public/{rule}")
                 self.admin("PUT", f"persistent/public/{rule}/t")
                 self.write(topic)
-                self.admin("POST", f"namespaces/public/{rule}/{policy}", value)
+                self.admin("POST", f"namespaces/public/{rule}/{rule}", value)
                 self.assert_warns(rule, lambda act=act, topic=topic: act(topic))
 
     def test_a_policy_that_stops_nobody_raises_no_warning(self):

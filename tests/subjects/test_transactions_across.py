@@ -56,7 +56,7 @@ class KafkaTransactions(TransactionTest):
             self.assertEqual([True], self.read_until_last(early)[:1])
         else:
             self.assertRaises(pulsar.Timeout, early.receive, 100)
-        {"commit": shop.commit_transaction, "abort": shop.abort_transaction, "timeout": lambda _: self.end_all()}[end](PATIENCE_S)
+        self.end_all() if end == "timeout" else getattr(shop, f"{end}_transaction")(PATIENCE_S)
         self.wait_until(lambda: self.lso(topic) == 3)
         expected = [True] if interop == "kop" or end == "commit" else []
         if interop != "kop":

@@ -49,8 +49,8 @@ def render(root: pathlib.Path) -> str:
     return "\n\n".join([
         f"<!-- {SOURCES_NOTICE} -->\n# Rules across the protocols",
         "These tables say what each protocol's rules mean for the other's clients. A request that passes a rule which "
-        "would have stopped the other protocol's client raises [a warning](../simulated/between-protocols.md#warnings). "
-        "Settings and configs without effect are left out.",
+        "would have stopped the other protocol's client raises "
+        "[a warning](../simulated/between-protocols.md#warnings). Settings and configs without effect are left out.",
         _section("Pulsar's access modes and other rules", "Kafka", of("pulsar"), " "),
         _section("Pulsar's policies", "Kafka",
                  named([(space or topic or field, reach) for reach, space, topic, field in policies]), ", "),
