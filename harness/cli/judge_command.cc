@@ -45,7 +45,9 @@ std::vector<std::string> not_judged(const scenario::WrittenHistory& written,
     kinds.push_back(anomaly_name(AnomalyKind::early_read));
   if (!written.history.deliveries.empty() && written.audit.emptied.empty())
     kinds.push_back(anomaly_name(AnomalyKind::undelivered));
-  for (const AnomalyKind kind : ambiguous) kinds.push_back(anomaly_name(kind));
+  for (const AnomalyKind kind : ambiguous) {
+    if (std::ranges::count(kinds, anomaly_name(kind)) == 0) kinds.push_back(anomaly_name(kind));
+  }
   return kinds;
 }
 

@@ -88,7 +88,8 @@ struct History {
     std::uint32_t send = 0;
     bool may_be_copied = false;  // A setting or a restart kept its leader from recognising a retry.
     bool is_in_deleted_topic = false;
-    bool is_opaque = false;  // It is a chunk, or a delayed or encrypted message.
+    bool is_opaque = false;       // It is a chunk, or a delayed or encrypted message.
+    bool is_out_of_turn = false;  // A history file does not say which of several equal sends it is.
   };
   struct Read {
     std::uint32_t client = 0;
@@ -111,9 +112,9 @@ struct History {
     std::string value;
     Moment asked = 0;  // when the consumer subscribed at the broker that sent it
     Moment seen = 0;
-    Moment confirmed = 0;  // its acknowledgement was …
-    bool by_owner =
-        false;  // … by that broker, before it had to subscribe anew: so that one still owned the topic
+    Moment confirmed = 0;  // A broker has confirmed its acknowledgement.
+    // Its broker owned the topic, as the witness has seen or a receipt has shown.
+    bool by_owner = false;
     // Each attempt to acknowledge it names its transaction, as `Write::transaction` does.
     std::vector<std::uint32_t> acknowledged_in = {};
     bool cumulative = false;  // One of those attempts also covered all earlier messages.
@@ -145,6 +146,7 @@ struct History {
     MessageId id;
     Moment attached = 0;  // As `Delivery::asked`.
     Moment begun = 0;
+    Moment ended = 0;
   };
   // A Pulsar client has offered a schema as a writer or a reader, or has fetched a version.
   struct SchemaUse {

@@ -36,7 +36,7 @@ Task<Result> PulsarConsumer::ask_last_message_id(Link& link, pulsar::MessageId& 
   if (history_ == nullptr) co_return result;
   const History::Place place(common_.topic, static_cast<std::int32_t>(link.partition));
   const History::MessageId id(static_cast<std::int64_t>(out.entry_id), std::max(out.batch_index, 0));
-  history_->last_message_ids.push_back({self_, place, id, attached, begun});
+  history_->last_message_ids.push_back({self_, place, id, attached, begun, ++history_->last});
   co_return result;
 }
 
@@ -58,15 +58,22 @@ Task<Result> PulsarConsumer::move_subscription(Link& link, const PulsarCommand& 
     target.batch_index = -1;
     seek.message_id = target;
   }
-  const std::size_t index = history_ == nullptr ? 0 : history_->seeks.size();
-  if (history_ != nullptr) history_->seeks.emplace_back(noted).begun = ++history_->last;
+  if (history_ != nullptr) {
+    noted.begun = ++history_->last;
+    history_->seeks.push_back(noted);
+  }
   if (command.kind == PulsarCommand::Kind::seek) {
     result = co_await call(link, seek);
   } else {
     pulsar::CommandUnsubscribe request;
     result = co_await call(link, request);
   }
-  if (history_ != nullptr && result.ok()) history_->seeks[index].confirmed = ++history_->last;
+  if (history_ == nullptr) co_return result;
+  const auto own = std::ranges::find(history_->seeks, noted.begun, &History::Seek::begun);
+  if (result.ok()) own->confirmed = ++history_->last;
+  // With this error, a broker refuses before it moves anything.
+  if (result.pulsar_error == pulsar_refusal(pulsar::ServerError::metadata).pulsar_error)
+    history_->seeks.erase(own);
   co_return result;
 }
 

@@ -1,4 +1,4 @@
-"""Adds unrelated and later events to a scenario that fails with its defect. None of them may make it pass."""
+"""Adds waits and later events to a scenario that fails with its defect. None of them may make it pass."""
 
 import json
 import os
@@ -10,6 +10,7 @@ import subprocess
 VARIANTS = 6
 JUDGE = re.compile(r"^step \{(?:(?!^step ).)*\bjudge \{", re.MULTILINE | re.DOTALL)
 TOPIC = re.compile(r'(?:topics?|create_topic \{\s*name): "([a-z][\w-]*)"')
+CLIENT = re.compile(r'\badd_client \{\s*name: "([^"]+)"((?:(?!^step ).)*)', re.MULTILINE | re.DOTALL)
 # An event among the clients' steps would change their timing, and so might keep the defect from acting.
 SETTLE = "step { remove_rules {} }\nstep { heal {} }\nstep { advance { ms: 60000 } }\n"
 SETUP = [
@@ -17,6 +18,7 @@ SETUP = [
     'add_client { name: "onlooker" kafka_admin {} }',
     'add_client { name: "bystander" kafka_producer { delivery_timeout_ms: 2000 } }',
 ]
+WAITS_MS = (1_000, 90_000, 400_000)
 SEND = 'send { client: "bystander" topic: "elsewhere" value: "tea" }'
 
 
@@ -51,16 +53,41 @@ def events(topic: str) -> list[list[str]]:
     ]
 
 
+def own_events(client: str, options: str, topic: str) -> list[list[str]]:
+    """Returns the steps of each event that ends or moves one of the scenario's clients."""
+    who = f'client: "{client}"'
+    ends = [f"remove_client {{ {who} }}"]
+    choices = [ends]
+    if "pulsar_consumer" in options:
+        choices += [[f'pulsar_command {{ {who} command: "{word}" }}'] for word in ("SEEK", "UNSUBSCRIBE", "CLOSE")]
+    if "kafka_consumer" in options:
+        choices.append([f'seek {{ {who} topic: "{topic}" offset: 0 }}'])
+    if "group:" in options:
+        choices.append([f"leave {{ {who} }}", *ends])
+    return choices
+
+
+def client_steps(text: str, topic: str, draw: random.Random) -> list[str]:
+    """Returns steps that end or move each client. A consumer first takes what the judge would have let it take."""
+    clients = dict(CLIENT.findall(text))
+    polls = [f'poll {{ client: "{name}" wait_ms: 900 }}' for name, options in clients.items() if "_consumer" in options]
+    return polls + [step for name, options in clients.items() for step in draw.choice(own_events(name, options, topic))]
+
+
 def before_judge(text: str, steps: str) -> str:
     """Returns the scenario with more steps."""
     judge = JUDGE.search(text)
     return text[: judge.start()] + steps + text[judge.start() :] if judge else text + steps
 
 
-def distracted(text: str, seed: int) -> str:
-    """Returns the scenario with some events before its judge."""
+def distracted(text: str, seed: int, moves_clients: bool) -> str:
+    """Returns the scenario with a wait and some events before its judge."""
     draw = random.Random(seed)
-    steps = [step for event in draw.sample(events(draw.choice(TOPIC.findall(text) or ["orders"])), 6) for step in event]
+    topic = draw.choice(TOPIC.findall(text) or ["orders"])
+    steps = [step for event in draw.sample(events(topic), 6) for step in event]
+    if moves_clients:
+        steps += client_steps(text, topic, draw)
+    steps.append(f"advance {{ ms: {WAITS_MS[seed % len(WAITS_MS)]} }}")
     added = "".join(f"step {{ may_fail: true within_ms: 1000 {step} }}\n" for step in SETUP + steps)
     return before_judge(text, added)
 
@@ -76,13 +103,18 @@ def hidden_by(program: pathlib.Path, name: str, scenario: pathlib.Path) -> list[
     """Returns the variants that pass with the defect or fail without it, and keeps only their files."""
     settled = scenario.with_suffix(".settled")
     settled.write_text(before_judge(scenario.read_text(), SETTLE))
+    check = failed_check(program, name, scenario)
+    is_stall = check.startswith("liveness.")
     if not failed_check(program, name, settled):
-        print(f"{scenario} gets no events, because a wait before the judge already makes it pass", flush=True)
+        if not is_stall:
+            return [settled]
+        print(f"{scenario} gets no events, because its stall ends before a later judge", flush=True)
         return []
     hidden = []
     for seed in range(VARIANTS):
         variant = scenario.with_suffix(f".distracted-{seed}")
-        variant.write_text(distracted(settled.read_text(), seed))
+        # The end of a stalled client is the end of its stall.
+        variant.write_text(distracted(settled.read_text(), seed, moves_clients=seed % 2 == 1 and not is_stall))
         if failed_check(program, name, variant) and not failed_check(program, "none", variant):
             variant.unlink()
         else:

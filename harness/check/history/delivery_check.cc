@@ -1,6 +1,12 @@
 #include "harness/check/history/delivery_check.h"
 
 #include <algorithm>
+#include <ranges>
+
+#include "harness/check/history/equal_values.h"
+#include "harness/check/history/history_parts.h"
+#include "harness/check/history/last_values.h"
+#include "harness/check/history/subscription_terms.h"
 
 namespace wt::clients {
 namespace {
@@ -40,16 +46,13 @@ class DeliveryJudge {
 
   void run() {
     check_ids();
-    std::map<std::string, History::Subscription> subscriptions;  // what all of their consumers agree on
-    for (const History::Client& client : history_.clients) {
-      if (!client.subscription || client.subscription->topic != place_.first) continue;
-      const History::Subscription& own = *client.subscription;
-      History::Subscription& agreed = subscriptions.try_emplace(own.name, own).first->second;
-      agreed.order = std::min(agreed.order, own.order);
-      agreed.from_start = agreed.from_start && own.from_start;
-      agreed.compacted = agreed.compacted || own.compacted;
+    std::map<std::string, SubscriptionTerms> subscriptions;
+    for (std::uint32_t number = 0; number < history_.clients.size(); ++number) {
+      const std::optional<History::Subscription>& own = history_.clients[number].subscription;
+      if (own && own->topic == place_.first)
+        subscriptions.try_emplace(own->name, history_, audit_, own->name, place_);
     }
-    for (const auto& [name, subscription] : subscriptions) check_subscription(subscription);
+    for (const auto& [name, terms] : subscriptions) check_subscription(terms);
   }
 
  private:
@@ -63,7 +66,8 @@ class DeliveryJudge {
     return got;
   }
 
-  void check_subscription(const History::Subscription& subscription) {
+  void check_subscription(const SubscriptionTerms& terms) {
+    const History::Subscription subscription = terms.at(kEndOfRun);
     std::vector<const History::Seek*> seeks;
     for (const History::Seek& seek : history_.seeks) {
       if (seek.place == place_ && history_.clients[seek.client].subscription->name == subscription.name)
@@ -71,37 +75,128 @@ class DeliveryJudge {
     }
     const auto begin_of = [&seeks](std::size_t i) { return i < seeks.size() ? seeks[i]->begun : kEndOfRun; };
     const std::vector<const Delivery*> got = deliveries_to(subscription.name, 0, begin_of(0));
-    check_acknowledgements(got);
-    check_transactional_acknowledgements(got);
-    check_compacted_reads(got);
-    if (subscription.order != Order::none) check_order(subscription, got);
-    // A seek without a response can take effect at any later time.
+    check_acknowledgements(got, {});
+    check_transactional_acknowledgements(got, {});
+    check_compacted_reads(got, {});
+    check_sequence(terms, got, subscription.from_start, {});
+    check_passed(terms);
     History::Moment settled = 0;
-    for (std::size_t i = 0; i < seeks.size() && seeks[i]->confirmed != 0; ++i) {
-      settled = std::max(settled, seeks[i]->confirmed);
-      check_after_seek(subscription, settled, begin_of(i + 1));
+    Doubt doubt;
+    for (std::size_t i = 0; i < seeks.size(); ++i) {
+      settled = std::max({settled, seeks[i]->begun, seeks[i]->confirmed});
+      doubt = doubt.or_if(seeks[i]->confirmed == 0, kOpenSeek);
+      check_after_seek(terms, settled, begin_of(i + 1), doubt);
     }
     if (!seeks.empty()) return;
     check_aborted_acknowledgements(subscription, got);
-    if (subscription.from_start) check_completeness(subscription, got, 0);
-    if (subscription.from_start) check_last_values(subscription, got);
+    if (subscription.from_start) check_completeness(subscription, got, 0, {});
+    if (subscription.from_start)
+      check_last_values(history_, audit_, writes_, removals_, subscription, place_, got, findings_);
+  }
+
+  void check_passed(const SubscriptionTerms& terms) {
+    const std::string name = terms.at(kEndOfRun).name;
+    const auto passed = audit_.passed.find({name, place_});
+    if (passed == audit_.passed.end() || audit_.is_deleted_at(place_.first, passed->second.at)) return;
+    const auto& [at, sends] = passed->second;
+    if (const History::Subscription then = terms.at(at); then.compacted || !then.from_start) return;
+    std::set<RecordId> seen;
+    for (const Delivery* const one : deliveries_to(name, 0, at)) seen.insert(record_of(*one));
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      if (!sends.contains(write->send) || seen.contains(record_of(*write)) || !must_be_delivered(*write) ||
+          removals_.may_be_compacted(*write, at))
+        continue;
+      findings_.add(AnomalyKind::undelivered, scope_of_omission(*write, at, name),
+                    "The subscription '" + name + "' has counted '" + write->value + "' of " + where_ +
+                        " as acknowledged, although none of its consumers had got it.");
+    }
+  }
+  bool must_be_delivered(const History::Write& write) const {
+    return writes_.fate_of(write) == Fate::done && is_tests_own(history_.clients[write.client]);
+  }
+  // A forged response to the send or to its commit may follow the moment at which the message was passed.
+  Scope scope_of_omission(const History::Write& write, History::Moment at, const std::string& name) const {
+    return {place_, write.transaction == 0 ? std::max(at, write.ended) : kEndOfRun, name};
   }
 
   // The model of positions judges where the subscription goes on. From there it has its usual duties.
-  void check_after_seek(const History::Subscription& subscription, History::Moment from,
-                        History::Moment until) {
+  void check_after_seek(const SubscriptionTerms& terms, History::Moment from, History::Moment until,
+                        const Doubt& doubt) {
+    const History::Subscription subscription = terms.at(until);
     std::vector<const Delivery*> got = deliveries_to(subscription.name, from, until);
     // A consumer's queue or a former owner may still have messages from the earlier position.
     const auto may_be_older = [from](const Delivery* one) { return one->asked < from || !one->by_owner; };
     const bool has_all = std::erase_if(got, may_be_older) == 0;
-    check_acknowledgements(got);
-    if (got.empty() || subscription.compacted) return;
-    if (has_all && subscription.order != Order::none) check_order(subscription, got);
-    // A late cumulative acknowledgement covers what an earlier seek has passed over.
+    if (got.empty()) return;
+    check_acknowledgements(got, doubt);
+    const Doubt of_seek = doubt.or_if(true, {"a seek has moved the subscription"});
+    check_transactional_acknowledgements(got, until == kEndOfRun ? doubt : of_seek);
+    check_compacted_reads(got, of_seek);
     const std::vector<const Delivery*> all = deliveries_to(subscription.name, 0, kEndOfRun);
+    const auto may_cover_it = [&](const Delivery* one) {
+      return one->cumulative && one->seen < got.front()->seen;
+    };
+    const Doubt of_gaps = doubt.or_if(subscription.compacted, of_seek)
+                              .or_if(std::ranges::any_of(all, may_cover_it),
+                                     {"a cumulative acknowledgement may have arrived after a seek"});
+    check_sequence(terms, got, false,
+                   of_gaps.or_if(!has_all, {"messages from before a seek were still on their way"}));
     const RecordId first = record_of(*got.front());
-    if (until == kEndOfRun && offsets_.count(first) == 1 && std::ranges::none_of(all, &Delivery::cumulative))
-      check_completeness(subscription, all, offsets_.find(first)->second);
+    if (until == kEndOfRun && offsets_.count(first) == 1)
+      check_completeness(subscription, all, offsets_.find(first)->second, of_gaps);
+  }
+
+  // A consumer with weaker terms changes nothing of what was delivered before it began.
+  void check_sequence(const SubscriptionTerms& terms, std::vector<const Delivery*> got, bool from_start,
+                      const Doubt& doubt) {
+    for (const History::Moment until : terms.ends() | std::views::reverse) {
+      std::erase_if(got, [until](const Delivery* one) { return one->seen > until; });
+      const History::Subscription subscription = terms.at(until);
+      if (subscription.order != Order::none) check_order(subscription, got, doubt);
+      if (subscription.order == Order::whole && !subscription.compacted && !got.empty())
+        check_gaps(subscription.name, got, from_start, doubt);
+    }
+  }
+
+  // Returns -1 unless the record is known to lie at one offset.
+  std::int64_t offset_of(RecordId record) const {
+    const History::Write* const write = write_of(record);
+    if (write == nullptr || !writes_.is_kept_once(*write)) return -1;
+    return write->offset < 0 && offsets_.count(record) == 1 ? offsets_.find(record)->second : write->offset;
+  }
+
+  // A subscription that keeps the order has passed a message once it delivers a later one, whatever follows.
+  void check_gaps(const std::string& name, const std::vector<const Delivery*>& got, bool from_start,
+                  const Doubt& doubt) {
+    // A history file says only with `drained` where a subscription began, and never that it was moved.
+    if (got.front()->send == 0 || !subscription_knows_one_topic(history_, audit_, name, place_.first)) return;
+    std::set<RecordId> seen;
+    for (const Delivery* const one : deliveries_to(name, 0, got.back()->seen + 1))
+      seen.insert(record_of(*one));
+    std::map<History::MessageId, const Delivery*> by_id;  // Each went further than all before it.
+    std::map<std::int64_t, const Delivery*> by_offset;
+    for (const Delivery* const one : got) {
+      if (!by_id.empty() && one->id <= by_id.rbegin()->first) continue;
+      by_id.emplace(one->id, one);
+      if (const std::int64_t offset = offset_of(record_of(*one)); offset >= 0) by_offset.emplace(offset, one);
+    }
+    const auto passer_in = [from_start](const auto& furthest, const auto& position) -> const Delivery* {
+      const auto next = furthest.upper_bound(position);
+      return next == furthest.end() || (next == furthest.begin() && !from_start) ? nullptr : next->second;
+    };
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      const RecordId record = record_of(*write);
+      if (seen.contains(record) || !must_be_delivered(*write)) continue;
+      const std::int64_t offset = write->offset >= 0 ? write->offset : offset_of(record);
+      if (write->id.first < 0 && offset < 0) continue;
+      const Delivery* const passer =
+          write->id.first >= 0 ? passer_in(by_id, write->id) : passer_in(by_offset, offset);
+      if (passer == nullptr || may_be_removed(record, passer->seen)) continue;
+      findings_.add(AnomalyKind::undelivered, scope_of_omission(*write, passer->seen, name),
+                    has_got(*passer) + ", and no consumer of '" + name + "' has got '" + write->value +
+                        "', which lies before it.",
+                    doubt);
+    }
   }
 
   bool may_be_removed(RecordId record, History::Moment at = kEndOfRun) const {
@@ -172,6 +267,12 @@ class DeliveryJudge {
     if (audit_.deduplicated.contains(place_.first)) check_duplicates(records);
     auto before = offsets_.end();
     for (const auto& [id, record] : records) {
+      // Nothing ties the ids of equal values to their offsets.
+      if (write_of(record) == nullptr && writes_.sends_of(place_, record) != nullptr &&
+          offsets_.contains(record)) {
+        findings_.note_ambiguous(AnomalyKind::inconsistent);
+        continue;
+      }
       // What is there once may be the rest of several copies.
       if (offsets_.count(record) != 1 || may_be_removed(record) || twins.contains(id)) continue;
       const auto here = offsets_.find(record);
@@ -199,21 +300,22 @@ class DeliveryJudge {
     }
   }
 
-  // What was on its way may still arrive, and a former owner may still deliver: neither counts.
-  void check_acknowledgements(const std::vector<const Delivery*>& got) {
+  // What was on its way may still arrive, and a former owner may still deliver.
+  void check_acknowledgements(const std::vector<const Delivery*>& got, const Doubt& doubt) {
     std::map<History::MessageId, History::Moment> confirmed;  // for the first time
     for (const Delivery* const one : got) {
       const auto first = confirmed.find(one->id);
-      if (first != confirmed.end() && one->by_owner && first->second < one->asked)
+      if (first != confirmed.end() && first->second < one->asked)
         findings_.add(AnomalyKind::undone, scope_of(*one),
-                      has_got(*one) + " again, after its acknowledgement had been confirmed.");
+                      has_got(*one) + " again, after its acknowledgement had been confirmed.",
+                      doubt.or_if(!one->by_owner, kFormerLeader));
       if (one->confirmed != 0 && (first == confirmed.end() || one->confirmed < first->second))
         confirmed[one->id] = one->confirmed;
     }
   }
 
   // A conflict keeps two consumers from committing the results of one message.
-  void check_transactional_acknowledgements(const std::vector<const Delivery*>& got) {
+  void check_transactional_acknowledgements(const std::vector<const Delivery*>& got, const Doubt& doubt) {
     std::map<History::MessageId, std::uint32_t> committed;
     for (const Delivery* const one : got) {
       for (const std::uint32_t transaction : one->acknowledged_in) {
@@ -222,7 +324,7 @@ class DeliveryJudge {
         Scope scope = scope_of(*one);
         scope.at = kEndOfRun;
         findings_.add(AnomalyKind::reprocessed, scope,
-                      has_got(*one) + ", and two committed transactions have acknowledged it.");
+                      has_got(*one) + ", and two committed transactions have acknowledged it.", doubt);
       }
     }
   }
@@ -255,19 +357,20 @@ class DeliveryJudge {
 
   // A consumer that subscribes after a compaction gets no message that a later one below the horizon
   // replaces. A message that was deleted before the compaction replaces nothing.
-  void check_compacted_reads(const std::vector<const Delivery*>& got) {
+  void check_compacted_reads(const std::vector<const Delivery*>& got, const Doubt& doubt) {
     for (const History::Compaction* const finished : events_.compactions) {
       const History::Compaction& compaction = *finished;
       std::map<std::string_view, History::MessageId> last;  // by key
       for (const History::Write* const write : writes_.writes_in(place_)) {
         if (!write->key || !has_plain_key(*write) || fate_of(write->transaction) != Fate::done) continue;
-        if (write_of(record_of(*write)) == nullptr || may_be_removed(record_of(*write))) continue;
+        if (write_of(record_of(*write)) == nullptr || may_be_removed(record_of(*write), compaction.ended))
+          continue;
         if (write->id.first < 0 || write->id.first >= compaction.horizon) continue;
         History::MessageId& known = last[*write->key];
         known = std::max(known, write->id);
       }
       for (const Delivery* const one : got) {
-        const bool is_of_copy = reads_compacted(history_.clients[one->client]) && one->by_owner &&
+        const bool is_of_copy = reads_compacted(history_.clients[one->client]) &&
                                 compaction.ended < one->asked && one->id.first < compaction.horizon;
         const History::Write* const write = is_of_copy ? write_of(record_of(*one)) : nullptr;
         // Pulsar sees the key of a Kafka record in Base64, so no key that a client sent as text replaces it.
@@ -275,13 +378,15 @@ class DeliveryJudge {
         if (write->key && last[*write->key] <= one->id) continue;
         findings_.add(AnomalyKind::uncompacted, scope_of(*one),
                       has_got(*one) + " in a compacted read, although " +
-                          (write->key ? "a later message has its key." : "it has no key."));
+                          (write->key ? "a later message has its key." : "it has no key."),
+                      doubt.or_if(!one->by_owner, kFormerLeader));
       }
     }
   }
 
   // Messages may come again at any time, but for the first time they come in their order, whoever gets them.
-  void check_order(const History::Subscription& subscription, const std::vector<const Delivery*>& got) {
+  void check_order(const History::Subscription& subscription, const std::vector<const Delivery*>& got,
+                   const Doubt& doubt) {
     std::set<History::MessageId> seen;
     std::map<std::string, const Delivery*> furthest;  // by key
     const bool by_key = subscription.order == Order::by_key;
@@ -298,31 +403,14 @@ class DeliveryJudge {
           !may_miss_a_copy(subscription, record_of(*one), before->seen)) {
         findings_.add(AnomalyKind::overtaken, scope_of(*one),
                       has_got(*before) + " before any consumer of '" + subscription.name + "' had got '" +
-                          one->value + "', which lies before it.");
+                          one->value + "', which lies before it.",
+                      doubt);
       }
     }
-  }
-
-  // What a subscription must have delivered.
-  std::vector<RecordId> owed_by(const std::string& name, std::int64_t from_offset) const {
-    std::vector<RecordId> owed;
-    if (const auto end = audit_.acknowledged.find({name, place_}); end != audit_.acknowledged.end()) {
-      for (const auto& [record, offset] : offsets_) {
-        if (from_offset <= offset && offset < end->second) owed.push_back(record);
-      }
-    }
-    const auto emptied = audit_.emptied.find({name, place_.first});
-    if (emptied == audit_.emptied.end()) return owed;
-    for (const History::Write* const write : writes_.writes_in(place_)) {
-      const bool is_there = write->fate == Fate::done && write->transaction == 0;
-      if (is_there && write->ended < emptied->second && !removals_.may_be_missing(*write))
-        owed.push_back(record_of(*write));
-    }
-    return owed;
   }
 
   void check_completeness(const History::Subscription& subscription, const std::vector<const Delivery*>& got,
-                          std::int64_t from_offset) {
+                          std::int64_t from_offset, const Doubt& doubt) {
     const std::string& name = subscription.name;
     std::set<RecordId> seen;
     std::map<History::MessageId, History::Moment> reached;  // when it first got further than ever before
@@ -330,69 +418,24 @@ class DeliveryJudge {
       seen.insert(record_of(*one));
       if (reached.empty() || reached.rbegin()->first < one->id) reached.emplace(one->id, one->seen);
     }
-    for (const RecordId record : owed_by(name, from_offset)) {
-      if (seen.contains(record) || is_opaque(record)) continue;
+    std::vector<RecordId> missing = find_undelivered_sends(audit_, writes_, removals_, name, place_, got);
+    if (const auto end = audit_.acknowledged.find({name, place_}); end != audit_.acknowledged.end()) {
+      for (const auto& [record, offset] : offsets_) {
+        if (from_offset <= offset && offset < end->second && !seen.contains(record))
+          missing.push_back(record);
+      }
+    }
+    for (const RecordId record : missing) {
+      if (is_opaque(record)) continue;
       const History::Write* const write = write_of(record);
       const auto passed =
           write == nullptr || write->id.first < 0 ? reached.end() : reached.upper_bound(write->id);
       if (may_miss(subscription, record, passed == reached.end() ? kEndOfRun : passed->second)) continue;
       findings_.add(AnomalyKind::undelivered, {place_, kEndOfRun, name},
-                    "The subscription '" + name + "' has no backlog, and none of its consumers has got '" +
-                        record.text() + "' of " + where_ + ".");
-    }
-  }
-
-  // Returns the write that decides each key for Kafka's consumers, including tombstones that have expired. A
-  // key is left out if that write is unknown, was deleted, or came too late for a subscription.
-  std::map<std::string_view, const History::Write*> last_writes(std::int64_t end) const {
-    const auto start = audit_.log_starts.find(place_);
-    std::map<std::string_view, const History::Write*> last;
-    for (const auto& [offset, stored] : removals_.records_in(place_)) {
-      const History::Write* const write = stored.write;
-      if (write == nullptr || write->is_opaque) last.clear();  // It may have any key.
-      if (write == nullptr || write->is_opaque || !write->key) continue;
-      if (!stored.audited_as_committed && writes_.fate_of(*write) != Fate::done) continue;
-      last[*write->key] = write;
-      if (offset >= end || (start != audit_.log_starts.end() && offset < start->second))
-        last.erase(*write->key);
-    }
-    for (const History::Write* const write : writes_.writes_in(place_)) {
-      const bool may_have_expired_unseen = write->tombstone && write->offset < 0;
-      if (write->key && may_have_expired_unseen) last.erase(*write->key);
-    }
-    return last;
-  }
-  // Pulsar's compaction removes a tombstone at once, and does not apply it to the other protocol's messages.
-  bool may_miss_deletion(const Delivery& one, const History::Write& deletion) const {
-    const History::Write* const write = writes_.write_of(one);
-    if (write == nullptr ||
-        history_.clients[write->client].publishes != history_.clients[deletion.client].publishes)
-      return true;
-    const auto until = audit_.copies_change_until.find(place_.first);
-    return until != audit_.copies_change_until.end() && (!one.by_owner || one.asked < until->second);
-  }
-
-  // A table that a subscription fills from a compacted topic must end like that of a Kafka consumer.
-  void check_last_values(const History::Subscription& subscription, const std::vector<const Delivery*>& got) {
-    const auto end = audit_.acknowledged.find({subscription.name, place_});
-    if (end == audit_.acknowledged.end() || !audit_.compacted.contains(place_.first)) return;
-    std::map<std::string_view, const Delivery*> table;
-    for (const Delivery* const one : got) {
-      if (!one->own_key) continue;
-      const Delivery*& last = table[*one->own_key];
-      if (last == nullptr || last->id <= one->id) last = one;
-    }
-    for (const auto& [key, write] : last_writes(end->second)) {
-      const Delivery* const last = table[key];
-      if (last == nullptr ? write->value.empty()
-                          : (last->value == write->value || record_of(*last) == record_of(*write)))
-        continue;
-      if (subscription.compacted && write->value.empty() && may_miss_deletion(*last, *write)) continue;
-      findings_.add(AnomalyKind::stale, {place_, kEndOfRun, subscription.name},
-                    "The subscription '" + subscription.name + "' ends with " +
-                        (last == nullptr ? "no value" : "'" + last->value + "'") + " for the key '" +
-                        std::string(key) + "' of " + where_ + ", and Kafka's consumers with " +
-                        (write->tombstone ? "none." : "'" + write->value + "'."));
+                    "The subscription '" + name + "' has no backlog, and none of its consumers has got " +
+                        (seen.contains(record) ? "one of the messages '" : "'") + record.text() + "' of " +
+                        where_ + ".",
+                    doubt);
     }
   }
 

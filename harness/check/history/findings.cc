@@ -2,15 +2,32 @@
 
 #include <algorithm>
 
-namespace wt::clients {
+#include "absl/strings/str_cat.h"
 
-void Findings::add(AnomalyKind kind, const Scope& scope, std::string what) {
+namespace wt::clients {
+namespace {
+
+std::string scope_text(const Scope& scope) {
+  const auto& [topic, partition] = scope.place;
+  std::string text = scope.group.empty() ? "" : " for '" + scope.group + "'";
+  if (!topic.empty()) absl::StrAppend(&text, " in ", topic);
+  if (!topic.empty() && partition != kEveryPartition) absl::StrAppend(&text, "-", partition);
+  return text;
+}
+
+}  // namespace
+
+void Findings::add(AnomalyKind kind, const Scope& scope, std::string what, const Doubt& doubt) {
   if (std::ranges::count(anomalies_, kind, &Anomaly::kind) > 0) return;
   const auto found = std::ranges::find_if(excuses_, [&](const Excuse& one) {
     return one.kinds.has(kind) && one.at < scope.at && concerns(one, scope);
   });
   if (found != excuses_.end()) return excuse(kind, found->gap, found->reason);
-  anomalies_.push_back({kind, std::move(what), scope.place.first});
+  if (!doubt) return anomalies_.push_back({kind, std::move(what), scope.place.first});
+  note_ambiguous(kind);
+  has_excused_ = true;
+  leave_out(doubt.gap, absl::StrCat("The judge cannot rule out ", check_name(kind), scope_text(scope),
+                                    ", because ", std::string(doubt.reason), "."));
 }
 
 void Findings::excuse(AnomalyKind kind, Gap gap, const std::string& reason) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -43,6 +44,19 @@ struct Excuse {
   auto operator<=>(const Excuse&) const = default;
 };
 
+// Why a model cannot tell whether what it has found is an anomaly. Without a reason, it is sure.
+struct Doubt {
+  std::string_view reason{};  // It follows "because".
+  Gap gap = Gap::undecidable;
+
+  explicit operator bool() const noexcept { return !reason.empty(); }
+  // Returns this doubt if there is one, and else the other if its condition holds.
+  Doubt or_if(bool condition, const Doubt& other) const { return *this || !condition ? *this : other; }
+};
+
+inline constexpr Doubt kFormerLeader{"a broker that had been replaced may have responded",
+                                     Gap::former_leader};
+
 // Something that was not judged or was excused, with a sentence about it.
 using Omission = std::pair<Gap, std::string>;
 
@@ -52,11 +66,11 @@ class Findings {
   explicit Findings(const History& history, std::vector<Excuse> excuses = {})
       : history_(&history), excuses_(std::move(excuses)) {}
 
-  // Keeps the first anomaly of each kind that nothing excuses.
-  void add(AnomalyKind kind, const Scope& scope, std::string what);
+  // Keeps the first anomaly of each kind that nothing excuses. With a doubt, it becomes an omission.
+  void add(AnomalyKind kind, const Scope& scope, std::string what, const Doubt& doubt = {});
   void leave_out(Gap gap, std::string sentence) { omissions_.emplace(gap, std::move(sentence)); }
   void excuse(AnomalyKind kind, Gap gap, const std::string& reason);
-  // Equal values have kept a check from telling which record a client has read.
+  // Equal values or a doubt have kept a check from deciding.
   void note_ambiguous(AnomalyKind kind) { ambiguous_.insert(kind); }
   // Results name the first anomaly, so a check whose own order is arbitrary sorts what it has added.
   void sort_from(std::size_t first);

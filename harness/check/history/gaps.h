@@ -32,6 +32,9 @@ enum class Gap : std::uint8_t {
   no_send,
   not_exactly_once,
   forgotten_batch,
+  former_leader,
+  undecidable,
+  unread_backlog,
 };
 
 struct GapName {
@@ -40,7 +43,7 @@ struct GapName {
 };
 
 // They are in the order of the enumerators.
-inline constexpr std::array<GapName, 23> kGapNames = {{
+inline constexpr std::array<GapName, 26> kGapNames = {{
     {"lost_records", "a partition lost committed records, as Kafka permits"},
     {"undecided_transactions", "such a loss may have taken a transaction's marker or decision"},
     {"lost_group_state", "such a loss hit a group's coordinator"},
@@ -64,8 +67,11 @@ inline constexpr std::array<GapName, 23> kGapNames = {{
     {"no_send", "every send failed"},
     {"not_exactly_once", "expect_exactly_once() did not cover some records"},
     {"forgotten_batch", "a restarted broker did not recognise a retry, as in Kafka"},
+    {"former_leader", "a replaced leader, owner or coordinator may have given an old response"},
+    {"undecidable", "a model could not tell an anomaly from the effect of a request or a setting"},
+    {"unread_backlog", "a subscription had a backlog, but no consumer that could take it"},
 }};
-static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::forgotten_batch) + 1);
+static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::unread_backlog) + 1);
 
 inline const GapName& gap_name(Gap gap) {
   return kGapNames.at(static_cast<std::size_t>(gap));

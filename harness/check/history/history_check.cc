@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/check/history/delivery_check.h"
+#include "harness/check/history/equal_values.h"
 #include "harness/check/history/history_kept.h"
 #include "harness/check/history/history_losses.h"
 #include "harness/check/history/history_parts.h"
@@ -69,6 +70,8 @@ class HistoryCheck {
     collect();
     check_places();
     check_writes();
+    check_equal_values(history_, audit_, writes_, removals_,
+                       has_reader_of_committed() ? committed_.logs : all_.logs, findings_);
     check_transactions();
     check_order([](const History::Write& write) { return write.offset; });
     check_order([](const History::Write& write) { return write.id.first; });
@@ -148,7 +151,7 @@ class HistoryCheck {
       for (const auto& [offset, known] : log) {
         const RecordId& record = known.first;
         const WriteIndex::Sends* const sends = writes_.sends_of(place, record);
-        if (sends == nullptr || !sends->all_kept_once) continue;
+        if (sends == nullptr || !sends->any_kept_once) continue;
         std::vector<std::int64_t>& offsets = seen[record];
         offsets.push_back(offset);
         if (offsets.size() != sends->count + 1) continue;
@@ -157,9 +160,11 @@ class HistoryCheck {
             sends->count == 1 ? absl::StrCat(" at offset ", offsets.front(), " and again at ", offset, ".")
                               : absl::StrCat(" ", offsets.size(), " times from offset ", offsets.front(),
                                              " to ", offset, ", but was sent only ", sends->count, " times.");
-        findings_.add(AnomalyKind::duplicate, {.place = place, .client = sends->first->client},
-                      in_quotes(record.value) + " of " + name(sends->first->client) + " is in " +
-                          text_of(place) + where);
+        findings_.add(
+            AnomalyKind::duplicate, {.place = place, .client = sends->first->client},
+            in_quotes(record.value) + " of " + name(sends->first->client) + " is in " + text_of(place) +
+                where,
+            Doubt().or_if(!sends->all_kept_once, {"a send with the same value may have been repeated"}));
       }
     }
   }
@@ -244,12 +249,17 @@ class HistoryCheck {
     struct Parts {
       const History::Write* there = nullptr;
       const History::Write* missing = nullptr;
+      bool has_twin = false;
     };
     std::map<std::uint32_t, Parts> parts;
     for (const History::Write& write : history_.writes) {
       if (!has_reader_of_committed() || write.transaction == 0 || write.fate != Fate::done) continue;
       if (is_there(committed_, write)) {
-        if (!may_be_a_twin(write)) parts[write.transaction].there = &write;
+        Parts& part = parts[write.transaction];
+        const bool is_twin = may_be_a_twin(write);
+        if (part.there != nullptr && is_twin) continue;
+        part.there = &write;
+        part.has_twin = is_twin;
       } else if (!removals_.may_be_missing(write)) {
         parts[write.transaction].missing = &write;
       }
@@ -259,7 +269,8 @@ class HistoryCheck {
       findings_.add(AnomalyKind::torn, scope_of_missing(*part.missing),
                     "Of one transaction of " + name(part.there->client) + " '" + part.there->value +
                         "' is in " + text_of(part.there->place) + " and '" + part.missing->value +
-                        "' is not in " + text_of(part.missing->place) + ".");
+                        "' is not in " + text_of(part.missing->place) + ".",
+                    Doubt().or_if(part.has_twin, {"another send has the same value"}));
     }
   }
 
@@ -288,8 +299,8 @@ class HistoryCheck {
   void check_pipelines() {
     std::map<std::pair<std::uint32_t, Place>, const History::Write*> last;
     for (const History::Write& write : history_.writes) {
-      const bool is_told =
-          write.fate == Fate::done && !write.only_read && write.offset >= 0 && write.begun != 0;
+      const bool is_told = write.fate == Fate::done && !write.only_read && write.offset >= 0 &&
+                           write.begun != 0 && !write.is_out_of_turn;
       if (!is_told || !history_.clients[write.client].once) continue;
       const History::Write* const before = std::exchange(last[{write.client, write.place}], &write);
       if (before == nullptr || before->offset <= write.offset) continue;
@@ -406,7 +417,9 @@ class HistoryCheck {
         const bool may_be_set_back = late <= commit->offset;
         if (commit->fate == Fate::unknown || commit->comes_late) late = std::min(late, commit->offset);
         if (commit->fate != Fate::done || furthest == nullptr || commit->offset >= furthest->offset) continue;
-        if (may_be_set_back || commit->begun > audit_.offsets_expire_from) continue;
+        if (may_be_set_back ||
+            audit_.offset_deletion_after(where.first, where.second, furthest->begun) < commit->begun)
+          continue;
         findings_.add(AnomalyKind::rewound, {where.second, commit->ended, where.first},
                       name(commit->client) + " has set the group '" + where.first + "' back to offset " +
                           std::to_string(commit->offset) + " of " + text_of(where.second) + " after " +
@@ -452,12 +465,16 @@ class HistoryCheck {
 // lost.
 void settle_by_reads(History& history, const Audit& audit) {
   std::map<std::pair<Place, RecordId>, History::Write*> writes;  // null: sent more than once
+  std::map<std::pair<Place, std::int64_t>, History::Write*> told;
   for (History::Write& write : history.writes) {
     const auto [at, is_new] = writes.try_emplace({write.place, record_of(write)}, &write);
     if (!is_new) at->second = nullptr;
+    if (write.send == 0 && write.offset >= 0) told[{write.place, write.offset}] = &write;
   }
   for (const History::Read& read : history.reads) {
-    History::Write* const write = writes[{read.place, record_of(read)}];
+    const auto there = told.find({read.place, read.offset});
+    const bool is_told = there != told.end() && there->second->value == read.value;
+    History::Write* const write = is_told ? there->second : writes[{read.place, record_of(read)}];
     if (write == nullptr || !is_tests_own(history.clients[write->client])) continue;
     if (write->transaction != 0) {
       Fate& whole = history.transactions[write->transaction - 1].fate;
@@ -542,6 +559,23 @@ void Audit::forget_final_logs() {
 bool Audit::is_deleted_at(const std::string& topic, Moment at) const {
   const auto moments = deletions.find(topic);
   return moments == deletions.end() ? deleted.contains(topic) : moments->second.front() < at;
+}
+
+bool Audit::may_be_compacted_at(const std::string& topic, Moment at) const {
+  const auto cleaner = cleaners.find(topic);
+  return compacted.contains(topic) && (cleaner == cleaners.end() || cleaner->second.idle_until < at);
+}
+
+Moment Audit::offset_deletion_after(const std::string& group, const Place& place, Moment begun) const {
+  Moment first = kEndOfRun;
+  for (const Place& named : {place, Place()}) {
+    const auto known = offset_deletions.find({group, named});
+    if (known == offset_deletions.end()) continue;
+    for (const OffsetDeletion& one : known->second) {
+      if (begun < one.spares_from) first = std::min(first, one.at);
+    }
+  }
+  return first;
 }
 
 bool Audit::knows_only_successor(std::uint32_t client, const std::string& topic) const {

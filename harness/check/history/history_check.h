@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/check/history/findings.h"
+#include "harness/check/history/moment_times.h"
 #include "sim/clients/history.h"
 
 namespace wt::clients {
@@ -50,7 +51,13 @@ struct Audit {
   std::set<std::string> deduplicated;  // topics that keep once what a Pulsar producer sends again
   // Subscriptions, by name and partition, whose consumers have acknowledged all before this offset.
   std::map<std::pair<std::string, History::Place>, std::int64_t> acknowledged;
-  // … by name and topic, where there are no offsets: all that had its receipt before this moment.
+  // A subscription counted these sends as acknowledged just before the first seek or trim, which hides that.
+  struct Passed {
+    History::Moment at = 0;
+    std::set<std::uint32_t> sends{};
+  };
+  std::map<std::pair<std::string, History::Place>, Passed> passed;
+  // Subscriptions by name and topic, where there are no offsets: all that had its receipt before this moment.
   std::map<std::pair<std::string, std::string>, History::Moment> emptied;
   std::map<History::Place, std::vector<LostRange>> losses;     // including those of internal topics
   std::map<std::string, std::int32_t> coordinator_partitions;  // The partition counts of internal topics.
@@ -61,6 +68,7 @@ struct Audit {
     std::map<History::Place, std::int64_t> start_offsets;
     // The moment at which each earlier start offset was first seen.
     std::map<History::Place, std::map<std::int64_t, History::Moment>> earlier_starts = {};
+    std::map<History::Moment, std::int32_t> limits = {};  // It has each value if the limit has changed.
   };
   std::map<std::string, ShareGroup> share_groups;  // as they are at the end
   // The final start offsets of the share groups that a request has moved.
@@ -68,10 +76,14 @@ struct Audit {
   std::set<History::Moment>
       hidden_share_fetches;    // A fault put an error in the place of a ShareFetch's result.
   bool commands_lost = false;  // A fault has dropped what Pulsar's clients say once only, such as permits.
-  History::Moment offsets_expire_from =
-      kEndOfRun;  // Groups without members may forget their offsets from then on.
-  // The first request to delete a group's offset. An empty topic stands for the whole group.
-  std::map<std::pair<std::string, History::Place>, History::Moment> offset_deletions;
+  // A request that was not refused, or the end of their retention, may have taken a group's offsets.
+  struct OffsetDeletion {
+    History::Moment at = 0;
+    History::Moment spares_from = kEndOfRun;  // It cannot take a commit that began at this moment or later.
+    bool is_expiry = false;
+  };
+  // An empty topic stands for the whole group.
+  std::map<std::pair<std::string, History::Place>, std::vector<OffsetDeletion>> offset_deletions;
   // A group had moved past all records before this offset at this moment.
   struct Progress {
     std::string group;
@@ -88,9 +100,17 @@ struct Audit {
   struct Cleaner {
     History::Moment idle_until = 0;  // The topic was not compacted before this moment.
     std::optional<std::int64_t> delete_retention_ms = std::nullopt;  // The lowest value of the run.
+    std::map<History::Moment, std::int64_t> earlier_ms =
+        {};  // The lowest value before each of these moments.
   };
   std::map<std::string, Cleaner> cleaners;
-  std::int64_t duration_ms = 0;  // of the run
+  MomentTimes times;
+  // Each client has done nothing up to this moment.
+  std::vector<History::Moment> client_starts;
+  // The controller has committed these leader epochs of partitions that already had one.
+  std::map<History::Place, std::map<History::Moment, std::int32_t>> leader_epochs;
+  // By `Write::send` and offset: no marker of its Kafka producer had followed the record before this moment.
+  std::map<std::pair<std::uint32_t, std::int64_t>, History::Moment> open_until;
   // The history lacks some records of these partitions, because excuse_losses() has taken them out.
   std::set<History::Place> incomplete;
 
@@ -103,8 +123,8 @@ struct Audit {
   std::vector<Reset> resets;  // It lists those that have succeeded.
 
   std::map<std::string, History::Moment> append_times;  // These topics have had LogAppendTime since then.
-  std::set<std::string>
-      may_be_trimmed;  // A request or a config lets some replica of these topics drop records.
+  // From then on, a request or a config lets some replica of the topic drop records.
+  std::map<std::string, History::Moment> trimmed_from;
   struct EntryFormat {
     std::string name;
     History::Moment changed = kEndOfRun;
@@ -141,6 +161,13 @@ struct Audit {
   // Leaves what is known without the readers and the drained clients of the end.
   void forget_final_logs();
   bool is_deleted_at(const std::string& topic, History::Moment at) const;
+  bool may_be_compacted_at(const std::string& topic, History::Moment at) const;
+  // Returns the first moment at which something may have taken a commit that began at `begun`, or kEndOfRun.
+  History::Moment offset_deletion_after(const std::string& group, const History::Place& place,
+                                        History::Moment begun) const;
+  History::Moment start_of(std::uint32_t client) const {
+    return client < client_starts.size() ? client_starts[client] : 0;
+  }
   bool knows_only_successor(std::uint32_t client, const std::string& topic) const;
 };
 

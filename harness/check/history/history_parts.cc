@@ -169,7 +169,9 @@ HistoryPart part_before_loss(const History& history, const Audit& audit, History
   History& before = part.history;
   std::erase_if(before.reads, [moment](const auto& one) { return one.seen > moment; });
   std::erase_if(before.offset_reads, [moment](const auto& one) { return one.ended > moment; });
-  std::erase_if(before.acquisitions, [moment](const auto& one) { return one.confirmed > moment; });
+  std::erase_if(before.exchanges, [moment](const auto& one) { return one.ended > moment; });
+  std::erase_if(before.acquisitions,
+                [moment](const auto& one) { return std::max(one.asked, one.confirmed) > moment; });
   for (History::Write& write : before.writes) {
     if (write.ended > moment) forget_result(write);
   }

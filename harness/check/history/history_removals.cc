@@ -46,7 +46,7 @@ Removals::Log* Removals::thinned_log(const History::Place& place) {
   log.incomplete = audit_.incomplete.contains(place);
   if (const auto cleaner = audit_.cleaners.find(place.first); cleaner != audit_.cleaners.end()) {
     log.idle_until = cleaner->second.idle_until;
-    log.tombstones_expire = cleaner->second.delete_retention_ms.value_or(0) <= audit_.duration_ms;
+    log.cleaner = &cleaner->second;
   }
   return &log;
 }
@@ -87,7 +87,7 @@ void Removals::index_keys(const History::Place& place, Log& log) const {
                            record.audited_as_committed ? record.audited : 0};
     if (record.audited_as_committed) key->last_audited = offset;
     if (record.write == nullptr ? record.id.value.empty() : record.write->tombstone)
-      key->last_tombstone = offset;
+      add_tombstone(log, *key, record.write, offset);
     if (record.write != nullptr) placed_writes.insert(record.write - history_.writes.data());
   }
   for (const Write* const write : writes_.writes_in(place)) {
@@ -98,7 +98,7 @@ void Removals::index_keys(const History::Place& place, Log& log) const {
     const bool may_have_lost_a_copy = log.incomplete && write->fate == Fate::unknown;
     if (placed_writes.contains(write - history_.writes.data()) && !may_have_lost_a_copy) continue;
     key->unplaced.push_back(write);
-    if (write->tombstone) key->last_tombstone = kAnyOffset;
+    if (write->tombstone) add_tombstone(log, *key, write, kAnyOffset);
   }
   const auto accumulate = [](Key& key) {
     Moment audited = 0;
@@ -109,6 +109,26 @@ void Removals::index_keys(const History::Place& place, Log& log) const {
   };
   accumulate(log.unknown_key);
   for (auto& [name, key] : log.keys) accumulate(key);
+}
+
+// A loaded tombstone may bring its delete horizon with it.
+bool Removals::is_old_tombstone(const Log& log, const Write& write, Moment at) const {
+  if (log.cleaner == nullptr || history_.clients[write.client].origin == History::Origin::load) return true;
+  const auto earlier = log.cleaner->earlier_ms.lower_bound(at);
+  return audit_.times.may_span(write.begun, at,
+                               earlier == log.cleaner->earlier_ms.end()
+                                   ? log.cleaner->delete_retention_ms.value_or(0)
+                                   : earlier->second);
+}
+
+void Removals::add_tombstone(const Log& log, Key& key, const Write* write, std::int64_t offset) const {
+  if (write != nullptr && !is_old_tombstone(log, *write, kEndOfRun)) return;
+  key.last_tombstone = offset;
+  if (write == nullptr || history_.clients[write->client].origin == History::Origin::load) {
+    key.has_unknown_tombstone = true;
+  } else if (key.first_tombstone == nullptr || write->begun < key.first_tombstone->begun) {
+    key.first_tombstone = write;
+  }
 }
 
 // Returns null for a write that replaces nothing.
@@ -200,14 +220,14 @@ bool Removals::may_be_cleaned(const Log& log, const Subject& subject, Moment at)
   if (!write.key) return true;
   // Pulsar's compaction takes an empty message for a tombstone.
   const bool deletes = write.tombstone || (history_.clients[write.client].publishes && write.value.empty());
-  if (deletes && may_expire(log, subject)) return true;
+  if (deletes && may_expire(log, subject, at)) return true;
   const auto key = log.keys.find(*write.key);
   return (key != log.keys.end() && may_be_replaced(log, key->second, subject, at)) ||
          may_be_replaced(log, log.unknown_key, subject, at);
 }
 
-bool Removals::may_expire(const Log& log, const Subject& tombstone) const {
-  if (!log.tombstones_expire) return false;
+bool Removals::may_expire(const Log& log, const Subject& tombstone, Moment at) const {
+  if (!is_old_tombstone(log, tombstone.write, at)) return false;
   // A history of real clients has no times, so the final log decides whether its run was long enough.
   if (tombstone.record != nullptr && tombstone.record->audited != 0)
     return audit_.log_kind != LogKind::unknown;
@@ -219,12 +239,13 @@ bool Removals::may_expire(const Log& log, const Subject& tombstone) const {
 }
 
 // A send that has replaced a record is in the final log, unless something can have removed it in turn.
-bool Removals::may_lack_a_successor(const Log& log, const Key& key, const Subject& subject) const {
+bool Removals::may_lack_a_successor(const Log& log, const Key& key, const Subject& subject, Moment at) const {
   const bool has_final_log = writes_.reader_of_all() >= 0 || writes_.reader_of_committed() >= 0;
   if (!has_final_log || log.incomplete || subject.record == nullptr || subject.offset < log.start)
     return true;
   // A tombstone expires only after the earlier records of its key are gone.
-  const bool may_be_deleted = log.tombstones_expire && key.last_tombstone > subject.offset;
+  const bool may_be_deleted = key.last_tombstone > subject.offset &&
+                              (key.has_unknown_tombstone || is_old_tombstone(log, *key.first_tombstone, at));
   if (may_be_deleted && subject.record->audited == 0) return true;
   return subject.record->unknown_behind > 0 && key.placed.upper_bound(subject.offset) != key.placed.end();
 }
@@ -233,14 +254,13 @@ bool Removals::may_be_replaced(const Log& log, const Key& key, const Subject& su
   // The readers of a scenario's judge read to the very end, so they get the last record of every key.
   const bool is_audit_exact = audit_.log_kind != LogKind::unknown && !log.incomplete;
   if (is_audit_exact && at == kEndOfRun)
-    return key.last_audited > subject.offset ||
-           (log.tombstones_expire && key.last_tombstone > subject.offset);
+    return key.last_audited > subject.offset || key.last_tombstone > subject.offset;
   const auto later = key.placed.upper_bound(subject.offset);
   if (later != key.placed.end() && later->second.replaces_after < at) return true;
   // A log that still has the record also has whatever has replaced it on another replica.
   const bool is_audited = subject.record != nullptr && subject.record->audited != 0;
   if (is_audited && is_audit_exact) return false;
-  const bool may_hide_a_send = at == kEndOfRun || may_lack_a_successor(log, key, subject);
+  const bool may_hide_a_send = at == kEndOfRun || may_lack_a_successor(log, key, subject, at);
   const auto replaces = [&](const Write* other) {
     if (other->fate == Fate::unknown && !may_hide_a_send) return false;
     return other != &subject.write && replaces_after(*other) < at &&

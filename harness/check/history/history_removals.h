@@ -4,7 +4,7 @@
 // Retention can remove the records below the log start of that moment. A cleaner can remove a record
 //   - once a later record with its key has been sent and, in a transaction, its commit has been requested;
 //   - if it has no key, or belongs to a transaction that may have been aborted;
-//   - if it is a tombstone that may have expired.
+//   - if it is a tombstone that may be older than delete.retention.ms.
 // Each replica compacts by itself, so only on the shared log does a later read prove that nothing was
 // removed.
 #pragma once
@@ -51,18 +51,20 @@ class Removals {
       History::Moment replaces_after = 0;  // The minimum over this record and the later ones.
       History::Moment audited = 0;         // The maximum over this record and the earlier ones.
     };
-    std::map<std::int64_t, Placed> placed;        // by offset
-    std::vector<const History::Write*> unplaced;  // Nobody knows their offsets.
-    History::Moment copied_after = kEndOfRun;     // From then on, a retry may have stored an unseen copy.
-    std::int64_t last_audited = -1;               // These two are offsets.
-    std::int64_t last_tombstone = -1;
+    std::map<std::int64_t, Placed> placed;            // by offset
+    std::vector<const History::Write*> unplaced;      // Nobody knows their offsets.
+    History::Moment copied_after = kEndOfRun;         // From then on, a retry may have stored an unseen copy.
+    std::int64_t last_audited = -1;                   // These two are offsets.
+    std::int64_t last_tombstone = -1;                 // Only one that can have expired by the end counts.
+    const History::Write* first_tombstone = nullptr;  // The oldest of those, unless one is unknown.
+    bool has_unknown_tombstone = false;
   };
   struct Log {
     std::int64_t start = 0;
     bool compacted = false;
     bool incomplete = false;
     History::Moment idle_until = 0;
-    bool tombstones_expire = true;
+    const Audit::Cleaner* cleaner = nullptr;
     std::map<std::int64_t, Record> records;
     std::map<RecordId, std::int64_t> last_offsets;
     std::map<History::Moment, std::int64_t> ends;  // The log had reached these offsets by then.
@@ -87,8 +89,10 @@ class Removals {
   std::int64_t lowest_offset(const Log& log, const History::Write& write) const;
   static std::int64_t end_before(const Log& log, History::Moment moment);
   bool may_be_cleaned(const Log& log, const Subject& subject, History::Moment at) const;
-  bool may_expire(const Log& log, const Subject& tombstone) const;
-  bool may_lack_a_successor(const Log& log, const Key& key, const Subject& subject) const;
+  void add_tombstone(const Log& log, Key& key, const History::Write* write, std::int64_t offset) const;
+  bool is_old_tombstone(const Log& log, const History::Write& write, History::Moment at) const;
+  bool may_expire(const Log& log, const Subject& tombstone, History::Moment at) const;
+  bool may_lack_a_successor(const Log& log, const Key& key, const Subject& subject, History::Moment at) const;
   bool may_be_replaced(const Log& log, const Key& key, const Subject& subject, History::Moment at) const;
 
   const History& history_;

@@ -11,6 +11,7 @@ WriteIndex::WriteIndex(const History& history, const Audit& audit) : history_(hi
     Sends& sends = partition.by_record[record_of(write)];
     if (sends.count++ == 0) sends.first = &write;
     sends.all_kept_once = sends.all_kept_once && is_kept_once(write);
+    sends.any_kept_once = sends.any_kept_once || is_kept_once(write);
     if (write.offset >= 0 && is_kept_once(write)) continue;
     ++sends.movable_count;
     sends.last_movable = &write;

@@ -64,6 +64,7 @@ class WriteIndex {
     std::size_t count = 0;
     const History::Write* first = nullptr;
     bool all_kept_once = true;
+    bool any_kept_once = false;
     // These writes may lie at an offset that no response has named.
     std::size_t movable_count = 0;
     const History::Write* last_movable = nullptr;

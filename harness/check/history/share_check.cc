@@ -1,8 +1,10 @@
 #include "harness/check/history/share_check.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "harness/check/history/history_losses.h"
 #include "harness/check/history/history_parts.h"
@@ -17,22 +19,34 @@ std::string record_name(const History::Place& place, std::int64_t offset) {
   return "offset " + std::to_string(offset) + " of " + place.first + "-" + std::to_string(place.second);
 }
 
-// A replaced leader may still deliver a record, so a delivery counts only if its broker proved to be the
-// leader by confirming an acknowledgement. One that had not heard of the acceptance's epoch may have led
-// again by then.
-void check_redelivery(const History& history, const Acquisitions& all, Findings& findings) {
+bool knew_latest_epoch(const Audit& audit, const History::Acquisition& one) {
+  const auto epochs = audit.leader_epochs.find(one.place);
+  if (epochs == audit.leader_epochs.end()) return true;
+  const auto later = epochs->second.lower_bound(one.asked);
+  return later == epochs->second.begin() || std::prev(later)->second == one.brokers_epoch;
+}
+
+// A replaced leader may still deliver a record. A broker is the rightful one if it knew the latest epoch, or
+// has confirmed an acknowledgement. One that had not heard of the acceptance's epoch may have led again by
+// then.
+void check_redelivery(const History& history, const Audit& audit, const Acquisitions& all,
+                      Findings& findings) {
   for (const History::Acquisition* const earlier : all) {
     if (earlier->finished != Fate::done) continue;
     const std::int32_t accepted_in = std::max(earlier->leader_epoch, earlier->brokers_epoch);
     for (const History::Acquisition* const later : all) {
-      if (later->asked < earlier->confirmed || later->confirmed == 0 || later->brokers_epoch < accepted_in ||
-          later->leader_epoch < earlier->leader_epoch)
-        continue;
+      if (later->asked < earlier->confirmed) continue;
+      const bool has_proved_it = later->confirmed != 0 && later->leader_epoch >= earlier->leader_epoch;
+      const bool is_rightful =
+          later->brokers_epoch >= accepted_in && (has_proved_it || knew_latest_epoch(audit, *later));
+      // The history does not say when the record arrived.
       findings.add(AnomalyKind::redelivered,
-                   {later->place, later->confirmed, history.clients[later->client].share->group},
+                   {later->place, later->confirmed == 0 ? kEndOfRun : later->confirmed,
+                    history.clients[later->client].share->group},
                    "'" + history.clients[later->client].name + "' has got " +
                        record_name(later->place, later->offset) + " after '" +
-                       history.clients[earlier->client].name + "' had accepted or rejected it.");
+                       history.clients[earlier->client].name + "' had accepted or rejected it.",
+                   Doubt().or_if(!is_rightful, kFormerLeader));
     }
   }
 }
@@ -60,6 +74,40 @@ std::int64_t unseen_deliveries(const History& history, const Audit& audit, const
   });
 }
 
+// A broker that lags still applies a former limit.
+std::int32_t lowest_limit(const Audit::ShareGroup& group, History::Moment at) {
+  if (group.limits.empty()) return group.delivery_limit;
+  std::int32_t lowest = at == kEndOfRun ? group.delivery_limit : group.limits.begin()->second;
+  for (const auto& [since, limit] : group.limits) lowest = since <= at ? std::min(lowest, limit) : lowest;
+  return lowest;
+}
+
+// Returns the committed records of the final logs, and those that were trimmed only after the group had
+// passed them. Each replica of a replicated log trims by itself.
+std::vector<History::Read> records_due(const History& history, const Audit& audit, const WriteIndex& writes,
+                                       const Audit::ShareGroup& group) {
+  std::vector<History::Read> due;
+  for (const History::Read& read : history.reads) {
+    // An earlier judge has read a former topic under the same name.
+    if (history.clients[read.client].name == audit.committed && group.start_offsets.contains(read.place) &&
+        (!audit.deleted.contains(read.place.first) ||
+         audit.knows_only_successor(read.client, read.place.first)))
+      due.push_back(read);
+  }
+  for (const History::Write& write : history.writes) {
+    if (audit.log_kind != Audit::LogKind::shared || audit.deleted.contains(write.place.first) ||
+        writes.fate_of(write) != Fate::done || write.offset >= audit.log_start_at(write.place, kEndOfRun))
+      continue;
+    const History::Read record{
+        .place = write.place, .offset = write.offset, .value = write.value, .send = write.send};
+    const History::Moment passed = passed_at(group, record);
+    if (passed != kEndOfRun && write.offset >= audit.log_start_at(write.place, passed + 1) &&
+        !audit.may_be_compacted_at(write.place.first, passed + 1))
+      due.push_back(record);
+  }
+  return due;
+}
+
 void check_group(const History& history, const Audit& audit, const LossEffects& effects,
                  const std::string& id, const Audit::ShareGroup& group, Findings& findings) {
   const auto is_judged = [&](const History::Place& place, History::Moment at) {
@@ -76,38 +124,39 @@ void check_group(const History& history, const Audit& audit, const LossEffects& 
       records[one.place][one.offset].push_back(&one);
   }
   for (const auto& [place, by_offset] : records) {
-    for (const auto& [offset, all] : by_offset) check_redelivery(history, all, findings);
+    for (const auto& [offset, all] : by_offset) check_redelivery(history, audit, all, findings);
   }
-  const bool from_start = std::ranges::all_of(history.clients, [&is_member](const History::Client& client) {
-    return !is_member(client) || client.share->from_start;
-  });
+  History::Moment latest_from = kEndOfRun;  // A member has let the group start at the end of the log.
+  for (std::uint32_t number = 0; number < history.clients.size(); ++number) {
+    const History::Client& client = history.clients[number];
+    if (is_member(client) && !client.share->from_start)
+      latest_from = std::min(latest_from, audit.start_of(number));
+  }
   const WriteIndex writes(history, audit);
   const auto is_finished = [](const History::Acquisition* one) { return one->finished != Fate::refused; };
-  for (const History::Read& read : history.reads) {
+  for (const History::Read& read : records_due(history, audit, writes, group)) {
     const auto start = group.start_offsets.find(read.place);
-    if (history.clients[read.client].name != audit.committed || start == group.start_offsets.end() ||
-        read.offset >= start->second || !is_judged(read.place, kEndOfRun))
-      continue;
-    // An earlier judge has read the former topic under the same name.
-    if (audit.deleted.contains(read.place.first) &&
-        !audit.knows_only_successor(read.client, read.place.first))
+    if (start == group.start_offsets.end() || read.offset >= start->second ||
+        !is_judged(read.place, kEndOfRun))
       continue;
     const std::map<std::int64_t, Acquisitions>& by_offset = records[read.place];
     const bool precedes_all = by_offset.empty() || read.offset < by_offset.begin()->first;
-    if (precedes_all && !from_start) continue;
+    const History::Moment passed = passed_at(group, read);
+    if (precedes_all && latest_from < passed) continue;
     const auto got = by_offset.find(read.offset);
     if (got != by_offset.end() && std::ranges::any_of(got->second, is_finished)) continue;
     const std::int64_t deliveries = got == by_offset.end() ? 0 : std::ssize(got->second);
-    if (deliveries + unseen_deliveries(history, audit, writes, id, read) >= group.delivery_limit) continue;
+    const std::int32_t limit = lowest_limit(group, passed);
+    if (deliveries + unseen_deliveries(history, audit, writes, id, read) >= limit) continue;
     if (precedes_all && history.may_start_at_end.contains({id, read.place})) {
       findings.excuse(AnomalyKind::abandoned, Gap::share_start,
                       "a broker did not know yet where '" + id + "' starts");
       continue;
     }
-    findings.add(AnomalyKind::abandoned, {read.place, passed_at(group, read), id},
+    findings.add(AnomalyKind::abandoned, {read.place, passed, id},
                  "The share group '" + id + "' has passed " + record_name(read.place, read.offset) +
                      ", which nobody accepted or rejected, after " + std::to_string(deliveries) + " of " +
-                     std::to_string(group.delivery_limit) + " deliveries.");
+                     std::to_string(limit) + " deliveries.");
   }
 }
 

@@ -73,8 +73,10 @@ class ChangeModel {
 
   // A replica that was offline may lead again with its earlier log start.
   void check_trim(const History::Change& change) {
-    if (audit_.deleted.contains(change.place.first)) return;
-    const bool must_last = audit_.log_kind == clients::Audit::LogKind::shared;
+    // The judge names a topic that was deleted.
+    if (audit_.is_deleted_at(change.place.first, change.confirmed)) return;
+    const bool must_last =
+        audit_.log_kind == clients::Audit::LogKind::shared && !audit_.deleted.contains(change.place.first);
     const std::int64_t start =
         std::min(audit_.log_start_at(change.place, change.confirmed),
                  must_last ? audit_.log_start_at(change.place, clients::kEndOfRun) : change.number);
@@ -98,9 +100,12 @@ class ChangeModel {
     if (found == kChecks.end()) return;
     const object request = parsed_body(exchange.request);
     if (json_access::flag_at(request, "validateOnly")) return;
-    for (const value& update : items(member(request, "featureUpdates")))
-      wanted_levels_[text_at(update, "feature")].insert(level_in(update));
-    if (is_plain_success(parsed_body(exchange.response))) (this->*found->second)(exchange, request);
+    const object response = parsed_body(exchange.response);
+    for (const value& update : items(member(request, "featureUpdates"))) {
+      if (text_at(response, "errorCode") != "INVALID_UPDATE_VERSION")
+        wanted_levels_[text_at(update, "feature")].try_emplace(level_in(update), exchange.begun);
+    }
+    if (is_plain_success(response)) (this->*found->second)(exchange, request);
   }
 
   // A request may name a topic in another form than the metadata does.
@@ -170,24 +175,42 @@ class ChangeModel {
 
   // A deposed coordinator that knows no offset confirms its deletion without writing.
   void check_offset_deletion(const History::Exchange& exchange, const object& request) {
-    if (!exchange.led && exchange.api == "OffsetDelete") return;
     const clients::LossEffects effects = clients::effects_of_losses(history_, audit_);
     for (const History::OffsetRead& read : history_.offset_reads) {
-      if (read.offset < 0 || !read.is_fresh || read.begun < exchange.ended ||
-          audit_.first_reset < read.ended || effects.groups.contains(read.group) || !deletes(request, read))
+      if (read.offset < 0 || read.begun < exchange.ended || effects.groups.contains(read.group) ||
+          !deletes(request, read))
         continue;
+      clients::Doubt doubt =
+          clients::Doubt()
+              .or_if(!read.is_fresh || (!exchange.led && exchange.api == "OffsetDelete"),
+                     clients::kFormerLeader)
+              .or_if(audit_.first_reset < read.ended, {"a reset may have moved the group"});
       const auto may_follow = [&](const History::OffsetWrite& write) {
         if (write.group != read.group || write.commit.place != read.place ||
-            write.commit.offset != read.offset)
+            write.commit.offset != read.offset || write.commit.begun > read.ended ||
+            write.commit.fate == clients::Fate::refused)
           return false;
-        return write.transaction != 0 || write.commit.fate != clients::Fate::done ||
-               write.commit.comes_late || write.commit.ended > exchange.begun;
+        const History::Moment ended = write.transaction == 0
+                                          ? write.commit.ended
+                                          : history_.transactions[write.transaction - 1].confirmed;
+        if (write.commit.fate != clients::Fate::done || write.commit.comes_late || ended == 0 ||
+            ended > exchange.begun)
+          return true;
+        // The marker that applies the offset may follow the confirmation of its commit.
+        if (write.transaction != 0) doubt = doubt.or_if(true, {"a transaction's marker may have come late"});
+        return false;
       };
       if (std::ranges::any_of(history_.offset_writes, may_follow)) continue;
       findings_.add(clients::AnomalyKind::offset, {read.place, read.ended, read.group},
                     absl::StrCat("The group '", read.group, "' has the offset ", read.offset, " in ",
-                                 partition_text(read.place), " after ", exchange.api, " has deleted it."));
+                                 partition_text(read.place), " after ", exchange.api, " has deleted it."),
+                    doubt);
     }
+  }
+
+  bool is_wanted(const std::string& feature, const std::string& level, History::Moment at) {
+    const auto asked = wanted_levels_[feature].find(level);
+    return asked != wanted_levels_[feature].end() && asked->second < at;
   }
 
   // A topic never shrinks, and a feature that was updated takes only the levels that somebody has asked for.
@@ -200,7 +223,7 @@ class ChangeModel {
           std::pair(now.size(), now) < std::pair(before.size(), before))
         report({{name, clients::kEveryPartition}, at},
                absl::StrCat("The topic ", name, " has shrunk from ", before, " to ", now, " partitions."));
-      if (updated != first_updates_.end() && at > updated->second && !wanted_levels_[name].contains(now))
+      if (updated != first_updates_.end() && at > updated->second && !is_wanted(name, now, at))
         report({.at = at},
                absl::StrCat("The feature ", name, " has gone to a level for which nobody has asked."));
       before = now;
@@ -210,7 +233,8 @@ class ChangeModel {
   const History& history_;
   const clients::Audit& audit_;
   clients::Findings& findings_;
-  std::map<std::string, std::set<std::string>> wanted_levels_;
+  std::map<std::string, std::map<std::string, History::Moment>>
+      wanted_levels_;  // Each with its first request.
   std::map<std::string, History::Moment> first_updates_;
 };
 

@@ -75,6 +75,26 @@ void note_drained(Ending& ending, const std::string& id, const Ending::Group& gr
                                  ", which was added before its static leader was replaced.");
 }
 
+// A group that nobody can drain has still passed what lies before its furthest read or commit.
+void note_reached(Ending& ending) {
+  const clients::History& history = ending.history();
+  std::map<std::pair<std::string, clients::History::Place>, std::int64_t> reached;
+  const auto note = [&](const auto& one) {
+    const clients::History::Client& client = history.clients[one.client];
+    if (client.group.empty() || std::ranges::count(client.topics, one.place.first) == 0) return;
+    std::int64_t& furthest = reached[{client.group, one.place}];
+    furthest = std::max(furthest, one.offset);
+  };
+  std::ranges::for_each(history.reads, note);
+  for (const clients::History::Commit& commit : history.commits) {
+    if (commit.fate == clients::Fate::done) note(commit);
+  }
+  for (const auto& [key, offset] : reached) {
+    if (const auto end = ending.ends().find(key.second); end != ending.ends().end())
+      ending.audit().drained[key.first].try_emplace(key.second, std::min(offset, end->second));
+  }
+}
+
 // Members read and commit until nothing is left for their groups.
 bool drain_groups(Ending& ending) {
   const clients::LossEffects effects = ending.losses();
@@ -98,6 +118,7 @@ bool drain_groups(Ending& ending) {
     }
     if (drained) note_drained(ending, id, group);
   }
+  note_reached(ending);
   return true;
 }
 

@@ -191,6 +191,7 @@ class Judge {
     audit_.moved_share_groups = witness_.known().moved_share_groups;
     // The commits with which the groups are drained would hide what they had.
     if (options_.ends_run) fetch_offsets();
+    if (options_.takes_over) take_over_subscriptions();
     if (options_.subscribes) subscribe();
     for (const WorkloadCheck& workload : workload_checks()) {
       if (!workload.drain(ending_)) return stuck(workload.subject, workload.stuck);
@@ -227,7 +228,7 @@ class Judge {
     const std::vector<std::int32_t> brokers = cluster_.broker_ids();
     const auto is_trimmed = [&](const clients::History::Read& read) {
       return history.clients[read.client].name == audit_.committed &&
-             audit_.may_be_trimmed.contains(read.place.first) &&
+             audit_.trimmed_from.contains(read.place.first) &&
              std::ranges::any_of(brokers, [&](std::int32_t id) {
                const broker::Broker* const one = cluster_.broker(id);
                const auto replica =
@@ -268,6 +269,7 @@ class Judge {
       clients::check_history(part.history, part.audit, findings);
       clients::check_share_groups(part.history, part.audit, findings);
       check_offsets(part.history, part.audit, findings);
+      check_responses(part.history, part.audit, findings);
     }
     return findings;
   }
@@ -455,20 +457,29 @@ class Judge {
     }
     if (!groups.empty()) ending_.wait([this] { return busy(); });
   }
-  // A policy could hold the subscription back, and so could a message that only a real client can read.
-  void subscribe() {
+  // Returns the topics with records in which neither a policy nor a real client's message can hold a consumer
+  // back.
+  std::set<std::string> plain_topics() const {
     std::set<std::string> topics;
-    for (const clients::History::Write& write : history_.writes) {
-      if (!clients::is_tests_own(history_.clients[write.client])) topics.insert(write.place.first);
-    }
     for (const auto& [place, end] : ending_.ends()) {
-      if (end == 0 || witness_.settings().has_changed_policies(place.first) ||
-          !topics.insert(place.first).second)
-        continue;
-      stage_.execute(
-          object{{"do", "add_client"},
-                 {"name", "subscriber of " + place.first},
-                 {"pulsar_consumer", object{{"topic", place.first}, {"subscription", kSubscription}}}});
+      if (end > 0 && !witness_.settings().has_changed_policies(place.first)) topics.insert(place.first);
+    }
+    for (const clients::History::Write& write : history_.writes) {
+      if (!clients::is_tests_own(history_.clients[write.client])) topics.erase(write.place.first);
+    }
+    return topics;
+  }
+  void take_over_subscriptions() {
+    const std::set<std::string> names = replace_ended_consumers(ending_, plain_topics());
+    if (!names.empty())
+      leave_out(Gap::unread_backlog, "The backlog of " + clients::name_list(names) +
+                                         " is not judged, because no consumer is left.");
+  }
+  void subscribe() {
+    for (const std::string& topic : plain_topics()) {
+      stage_.execute(object{{"do", "add_client"},
+                            {"name", "subscriber of " + topic},
+                            {"pulsar_consumer", object{{"topic", topic}, {"subscription", kSubscription}}}});
     }
   }
 

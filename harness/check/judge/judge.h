@@ -32,8 +32,9 @@ struct JudgeOptions {
   std::optional<Minority> keep_down;  // With a value, progress_check.h applies before these servers return.
   DurationNs longest_delay_ns = 0;    // The longest delay of any rule so far.
   bool ends_run = false;              // No step follows, whose timing further reads could change.
-  bool subscribes = false;            // Whether a new Pulsar subscription reads each topic that has records.
-  bool wants_exactly_once = false;    // No setting and no fault excuses a loss, a duplicate or another order.
+  bool takes_over = false;  // Whether a new consumer reads the backlog that ended consumers have left.
+  bool subscribes = false;  // Whether a new Pulsar subscription reads each topic that has records.
+  bool wants_exactly_once = false;  // No setting and no fault excuses a loss, a duplicate or another order.
   // A scenario may forge a response, send a raw request or do damage in order to show what its clients then
   // suffer. Without this flag, such an event excuses only the anomalies of models.h.
   bool excuses_own_doing = false;

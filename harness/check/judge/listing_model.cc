@@ -20,7 +20,8 @@ class ListingModel {
     if (exchange.api == "ListGroups")
       check_groups(parsed_body(exchange.request), parsed_body(exchange.response));
     if (exchange.api == "DescribeLogDirs") check_folders(parsed_body(exchange.response));
-    if (exchange.api == "DescribeTopicPartitions") check_replicas(parsed_body(exchange.response));
+    if (exchange.api == "DescribeTopicPartitions")
+      check_replicas(parsed_body(exchange.response), exchange.ended);
     report_response(exchange, {}, std::exchange(problem_, ""), findings);
   }
 
@@ -52,7 +53,15 @@ class ListingModel {
     }
   }
 
-  void check_replicas(const object& response) {
+  // The successor of a topic counts its epochs anew.
+  bool was_deleted(const std::string& topic, History::Moment at) const {
+    const auto counts = audit_.metadata.find({clients::Audit::Fact::partitions, topic, ""});
+    return counts == audit_.metadata.end() || std::ranges::any_of(counts->second, [at](const auto& count) {
+             return count.first < at && count.second.empty();
+           });
+  }
+
+  void check_replicas(const object& response, History::Moment at) {
     each_listed_partition(response, [&](const History::Place& place, const value& told) {
       const auto has = [&told](const char* list, const value& broker) {
         return std::ranges::count(items(member(told, list)), broker) > 0;
@@ -67,7 +76,7 @@ class ListingModel {
         problem_ = "the leader of " + partition_text(place) + " is not in its ISR";
       const std::int64_t first =
           leaders_.try_emplace({place, number_at(told, "leaderEpoch")}, leader).first->second;
-      if (first != leader && !audit_.deleted.contains(place.first))
+      if (first != leader && !was_deleted(place.first, at))
         problem_ = absl::StrCat("broker ", first, " has led ", partition_text(place), " in that epoch");
     });
   }

@@ -35,6 +35,7 @@ void check_fencing(const clients::History& history, const clients::Audit& audit,
 void check_changes(const clients::History& history, const clients::Audit& audit, clients::Findings& findings);
 
 void report_response(const clients::History::Exchange& exchange, clients::Scope scope,
-                     const std::string& problem, clients::Findings& findings);
+                     const std::string& problem, clients::Findings& findings,
+                     const clients::Doubt& doubt = {});
 
 }  // namespace wt::harness::scenario

@@ -11,6 +11,7 @@ namespace wt::harness::scenario {
 namespace {
 
 using clients::AnomalyKind;
+using clients::Doubt;
 using clients::Fate;
 using clients::History;
 
@@ -45,57 +46,61 @@ class OffsetModel {
 
  private:
   void check(const std::string& group, const History::Place& place, const OffsetRegister& one) {
-    bool is_exact = logs_.is_intact(place) && !may_be_deleted(group, place, clients::kEndOfRun);
+    inexact_from_ = audit_.offset_deletion_after(group, place, 0);
     for (const History::OffsetRead* const read : one.reads) {
-      if (may_be_cleared(*read) || audit_.is_deleted_at(place.first, read->ended)) {
-        is_exact = false;
-        continue;
-      }
-      const auto complain = [&](const std::string& why) {
-        findings_.add(AnomalyKind::offset, {place, read->ended, group},
-                      absl::StrCat("The group '", group, "' has the offset ", read->offset, " in ",
-                                   partition_text(place), why));
-      };
-      const auto explains = [&](const History::OffsetWrite* write) { return may_have_set(*write, *read); };
-      if (read->offset >= 0 && std::ranges::none_of(one.writes, explains))
-        return complain(", which no commit and no committed transaction has set.");
-      const History::Commit* const newer = find_newer(one, *read);
-      if (newer == nullptr) continue;
-      if (read->is_fresh)
-        return complain(absl::StrCat(" after '", history_.clients[newer->client].name, "' has committed ",
-                                     newer->offset, "."));
-      // As in Kafka, a deposed coordinator has served an old offset.
-      is_exact = false;
+      if (!audit_.is_deleted_at(place.first, read->ended)) check_read(one, *read);
     }
-    const auto is_bound = [](const History::OffsetWrite* write) {
-      return write->transaction != 0 && !write->may_be_astray;
-    };
-    const auto moves_it = [&](const History::Leap& leap) {
-      return leap.group == group && leap.place == place;
-    };
-    if (!is_exact || !std::ranges::all_of(one.writes, is_bound) ||
-        std::ranges::any_of(history_.leaps, moves_it))
-      return;
-    check_outputs(group, place, one);
+    for (const History::OffsetWrite* const write : one.writes) {
+      if (write->commit.fate != Fate::refused && (write->transaction == 0 || write->may_be_astray))
+        loosen(write->commit.begun);
+    }
+    for (const History::Leap& leap : history_.leaps) {
+      if (leap.group == group && leap.place == place) loosen(leap.after);
+    }
+    // The judge names the partitions that were deleted or have lost records.
+    if (logs_.is_intact(place) && has_transformer(group)) check_outputs(group, place, one);
   }
 
-  bool may_be_deleted(const std::string& group, const History::Place& place, History::Moment at) const {
-    const auto is_requested = [&](const History::Place& named) {
-      const auto first = audit_.offset_deletions.find({group, named});
-      return first != audit_.offset_deletions.end() && first->second < at;
-    };
-    return audit_.offsets_expire_from < at || is_requested(place) || is_requested({});
+  bool has_transformer(const std::string& group) const {
+    return std::ranges::any_of(history_.clients, [&group](const History::Client& client) {
+      return client.transforms && client.group == group;
+    });
   }
-  // A replica that has missed the clearing can lead with an earlier log start.
-  bool may_be_cleared(const History::OffsetRead& read) const {
-    if (read.ended < audit_.first_reset || read.offset < 0) return false;
-    const auto start = audit_.log_starts.find(read.place);
-    return audit_.log_kind != clients::Audit::LogKind::shared ||
-           (start != audit_.log_starts.end() && read.offset <= start->second);
+  void loosen(History::Moment from) { inexact_from_ = std::min(inexact_from_, from); }
+  Doubt doubt_at(History::Moment at) const {
+    return Doubt().or_if(inexact_from_ < at, {"more than its transactions had moved the group by then"});
+  }
+
+  void check_read(const OffsetRegister& one, const History::OffsetRead& read) {
+    const bool follows_reset = read.ended > audit_.first_reset && read.offset >= 0;
+    if (follows_reset && may_be_log_start(read)) return loosen(read.ended);
+    // A replica that has missed the clearing can lead with an earlier log start.
+    const Doubt of_reset =
+        Doubt().or_if(follows_reset && audit_.log_kind != clients::Audit::LogKind::shared,
+                      {"a reset may have moved the group to the start of another replica"});
+    const auto complain = [&](const std::string& why, const Doubt& doubt) {
+      loosen(read.ended);
+      findings_.add(AnomalyKind::offset, {read.place, read.ended, read.group},
+                    absl::StrCat("The group '", read.group, "' has the offset ", read.offset, " in ",
+                                 partition_text(read.place), why),
+                    doubt);
+    };
+    const auto explains = [&](const History::OffsetWrite* write) { return may_have_set(*write, read); };
+    if (read.offset >= 0 && std::ranges::none_of(one.writes, explains))
+      return complain(", which no commit and no committed transaction has set.", of_reset);
+    if (const History::Commit* const newer = find_newer(one, read))
+      complain(absl::StrCat(" after '", history_.clients[newer->client].name, "' has committed ",
+                            newer->offset, "."),
+               of_reset.or_if(!read.is_fresh, clients::kFormerLeader));
+  }
+  bool may_be_log_start(const History::OffsetRead& read) const {
+    return read.offset <= audit_.log_start_at(read.place, read.ended);
   }
 
   bool may_have_set(const History::OffsetWrite& write, const History::OffsetRead& read) const {
-    if (write.commit.offset != read.offset || write.commit.begun > read.ended) return false;
+    if (write.commit.offset != read.offset || write.commit.begun > read.ended ||
+        write.commit.fate == Fate::refused)
+      return false;
     if (write.transaction == 0 || write.may_be_astray) return true;
     const History::Transaction& transaction = history_.transactions[write.transaction - 1];
     return transaction.fate != Fate::refused && transaction.ending < read.ended;
@@ -110,7 +115,6 @@ class OffsetModel {
 
   // Returns a commit that had replaced the offset before the read began, or null.
   const History::Commit* find_newer(const OffsetRegister& one, const History::OffsetRead& read) const {
-    if (read.offset < 0 && may_be_deleted(read.group, read.place, read.ended)) return nullptr;
     History::Moment written = 0;
     for (const History::OffsetWrite* const write : one.writes) {
       if (!may_have_set(*write, read)) continue;
@@ -119,7 +123,10 @@ class OffsetModel {
     }
     for (const History::OffsetWrite* const write : one.writes) {
       const History::Moment confirmed = confirmation_of(*write);
-      if (confirmed != 0 && confirmed < read.begun && write->commit.begun > written) return &write->commit;
+      if (confirmed == 0 || confirmed > read.begun || write->commit.begun <= written) continue;
+      if (read.offset >= 0 ||
+          audit_.offset_deletion_after(read.group, read.place, write->commit.begun) > read.ended)
+        return &write->commit;
     }
     return nullptr;
   }
@@ -145,16 +152,22 @@ class OffsetModel {
       findings_.add(
           AnomalyKind::reprocessed, {place, clients::kEndOfRun, group},
           absl::StrCat("The group '", group, "' has committed both '", committed[input]->value, "' and '",
-                       output->value, "' for offset ", input, " of ", partition_text(place), "."));
+                       output->value, "' for offset ", input, " of ", partition_text(place), "."),
+          doubt_at(std::max(committed[input]->begun, output->begun)));
     }
-    std::int64_t end = 0;
-    for (const History::OffsetRead* const read : one.reads) end = std::max(end, read->offset);
+    std::map<std::int64_t, History::Moment> reached;  // When the group was first seen so far.
+    for (const History::OffsetRead* const read : one.reads) {
+      if (reached.empty() || reached.rbegin()->first < read->offset)
+        reached.emplace(read->offset, read->ended);
+    }
     for (const auto& [offset, input] : logs_.committed(place)) {
-      if (offset >= end || possible.contains(offset)) continue;
+      const auto passed = reached.upper_bound(offset);
+      if (passed == reached.end() || possible.contains(offset)) continue;
       findings_.add(
           AnomalyKind::unprocessed, {place, clients::kEndOfRun, group},
-          absl::StrCat("The group '", group, "' has committed offset ", end, " of ", partition_text(place),
-                       " without an output for '", input->value, "' at ", offset, "."));
+          absl::StrCat("The group '", group, "' has committed offset ", passed->first, " of ",
+                       partition_text(place), " without an output for '", input->value, "' at ", offset, "."),
+          doubt_at(passed->second + 1));
     }
   }
 
@@ -162,6 +175,8 @@ class OffsetModel {
   const clients::Audit& audit_;
   FinalLogs logs_;
   clients::Findings& findings_;
+  // From then on, more than the transactions of `transform` may have moved the present register.
+  History::Moment inexact_from_ = clients::kEndOfRun;
 };
 
 }  // namespace

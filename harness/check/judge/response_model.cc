@@ -1,6 +1,7 @@
 // What the look-ups and descriptions of an admin client may say. A deposed broker may give an old response,
 // so only that of the rightful leader must include what clients knew before.
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "harness/check/judge/final_logs.h"
@@ -33,15 +34,17 @@ const value& sole_item(json_access::Members from, std::string_view name) {
 
 class ResponseModel {
  public:
+  // With `assumes_much`, it takes the broker for the rightful leader, and its log for that of every replica.
   ResponseModel(const History& history, const clients::Audit& audit, FinalLogs& logs,
-                const History::Exchange& exchange)
+                const History::Exchange& exchange, bool assumes_much)
       : history_(history),
         audit_(audit),
         logs_(logs),
         exchange_(exchange),
         request_(cluster::parse_object(exchange.request).value_or(object())),
         response_(cluster::parse_object(exchange.response).value_or(object())),
-        is_committed_(number_at(request_, "isolationLevel") == 1) {}
+        is_committed_(number_at(request_, "isolationLevel") == 1),
+        assumes_much_(assumes_much) {}
 
   // Returns what is wrong with the response, or nothing.
   std::string check() {
@@ -65,12 +68,56 @@ class ResponseModel {
 
   const History::Place& place() const noexcept { return place_; }
 
+  // Whether more assumptions could show more.
+  bool has_held_back() const noexcept { return has_held_back_; }
+
  private:
+  struct KnownRecord {
+    std::int64_t timestamp_ms = -1;
+    std::int32_t leader_epoch = -1;  // Only a reader knows it.
+  };
+
+  // Returns whether a check must hold back for this reason.
+  bool holds_back(bool has_reason) {
+    has_held_back_ = has_held_back_ || has_reason;
+    return has_reason && !assumes_much_;
+  }
+  bool is_led() { return !holds_back(exchange_.led != place_); }
+  bool may_replicas_differ() const {
+    const auto since = audit_.trimmed_from.find(place_.first);
+    return !is_shared() && since != audit_.trimmed_from.end() && since->second < exchange_.ended;
+  }
   const FinalLogs::Log& final_log() { return logs_.all(logs_.is_intact(place_) ? place_ : History::Place()); }
+  // Adds to the final log the records that were removed only after the response.
+  std::map<std::int64_t, KnownRecord> known_log() {
+    std::map<std::int64_t, KnownRecord> log;
+    const auto add_read = [&log](const History::Read& read) {
+      log.try_emplace(read.offset,
+                      KnownRecord{read.contents ? read.contents->timestamp_ms : -1, read.leader_epoch});
+    };
+    for (const auto& [offset, read] : final_log()) add_read(*read);
+    if (exchange_.led != place_ || audit_.may_be_compacted_at(place_.first, exchange_.ended)) return log;
+    const std::int64_t start = audit_.log_start_at(place_, exchange_.ended);
+    const auto was_there = [&](const auto& one, History::Moment at) {
+      return one.place == place_ && one.offset >= start && at < exchange_.begun && one.contents;
+    };
+    for (const History::Read& read : history_.reads) {
+      if (was_there(read, read.seen)) add_read(read);
+    }
+    const auto stamped = audit_.append_times.find(place_.first);
+    if (stamped != audit_.append_times.end() && stamped->second < exchange_.ended) return log;
+    for (const History::Write& write : history_.writes) {
+      // A cluster can take a batch of a transaction for the retry of another, as the judge finds out later.
+      if (write.fate == Fate::done && was_there(write, write.ended) && write.transaction == 0 &&
+          !history_.clients[write.client].leader_acks && write.contents && write.contents->timestamp_ms >= 0)
+        log.try_emplace(write.offset, KnownRecord{write.contents->timestamp_ms});
+    }
+    return log;
+  }
   // A follower may have a later start than any leader has had.
-  std::int64_t highest_start() const {
-    return audit_.log_start_at(place_,
-                               is_shared() || exchange_.led == place_ ? exchange_.ended : clients::kEndOfRun);
+  std::int64_t highest_start() {
+    const bool may_be_ahead = holds_back(may_replicas_differ() && exchange_.led != place_);
+    return audit_.log_start_at(place_, may_be_ahead ? clients::kEndOfRun : exchange_.ended);
   }
   std::string check_appended(std::int64_t end) const {
     std::int64_t appended = 0;
@@ -80,17 +127,17 @@ class ResponseModel {
     }
     return end > appended ? absl::StrCat("nothing had been appended at offset ", appended) : "";
   }
-  std::string check_start(std::int64_t start) const {
-    if (!is_shared() || exchange_.led != place_) return "";
+  std::string check_start(std::int64_t start) {
+    if (holds_back(may_replicas_differ()) || !is_led()) return "";
     if (start > highest_start()) return absl::StrCat("no leader had deleted offset ", highest_start());
     const std::int64_t lowest = audit_.log_start_at(place_, exchange_.begun);
     return start < lowest ? absl::StrCat("the log had already started at offset ", lowest) : "";
   }
 
   // Returns the end of what clients had seen or had been promised before the request.
-  std::int64_t known_end(bool committed) const {
+  std::int64_t known_end(bool committed) {
     std::int64_t end = 0;
-    if (exchange_.led != place_) return end;
+    if (!is_led()) return end;
     for (const History::Read& read : history_.reads) {
       if (read.seen < exchange_.begun && read.place == place_ &&
           (!committed || history_.clients[read.client].read_committed))
@@ -104,15 +151,17 @@ class ResponseModel {
     return end;
   }
 
-  // A transaction that commits later cannot have ended before the response.
+  // A transaction cannot have ended before its marker, or before somebody asked for its commit.
   bool is_open(const History::Write& write) const {
     if (write.transaction == 0 || write.offset < 0 || write.place != place_) return false;
     if (audit_.is_deleted_at(place_.first, write.ended)) return false;
     const History::Transaction& transaction = history_.transactions[write.transaction - 1];
-    return transaction.fate == Fate::done && transaction.ending > exchange_.ended;
+    const auto marker = audit_.open_until.find({write.send, write.offset});
+    return (marker != audit_.open_until.end() && marker->second > exchange_.ended) ||
+           (transaction.fate == Fate::done && transaction.ending > exchange_.ended);
   }
 
-  std::string check_stable(std::int64_t end) const {
+  std::string check_stable(std::int64_t end) {
     // The LSO never lies before the start of the log.
     if (end <= highest_start()) return "";
     for (const History::Write& write : history_.writes) {
@@ -122,7 +171,7 @@ class ResponseModel {
     return "";
   }
 
-  std::string check_end(std::int64_t end, bool committed) const {
+  std::string check_end(std::int64_t end, bool committed) {
     const std::int64_t known = known_end(committed);
     if (end < known) return absl::StrCat("clients already knew offset ", known - 1);
     if (std::string problem = check_appended(end); !problem.empty()) return problem;
@@ -142,9 +191,9 @@ class ResponseModel {
     if (wanted_ms < 0 && (!wants_highest || offset < 0)) return "";
     if (offset >= 0 && found_ms < wanted_ms) return "that time is too early";
     std::int64_t end = offset < 0 || wants_highest ? std::max(offset, known_end(is_committed_)) : offset;
-    if (!is_shared() && audit_.may_be_trimmed.contains(place_.first)) end = 0;
-    for (const auto& [at, read] : log) {
-      const std::int64_t time_ms = read->contents ? read->contents->timestamp_ms : -1;
+    if (holds_back(may_replicas_differ())) end = 0;
+    for (const auto& [at, record] : known_log()) {
+      const std::int64_t time_ms = record.timestamp_ms;
       const bool is_better = wants_highest ? time_ms > found_ms : time_ms >= wanted_ms;
       if (at == offset ? time_ms != found_ms : at < end && is_better)
         return absl::StrCat("the record at offset ", at, " has the timestamp ", time_ms);
@@ -154,17 +203,16 @@ class ResponseModel {
 
   std::string check_epoch_end(std::int64_t epoch, std::int64_t end) {
     if (std::string problem = check_appended(end); !problem.empty()) return problem;
-    if (end < 0 || highest_start() > 0 || (!is_shared() && audit_.may_be_trimmed.contains(place_.first)))
-      return "";
+    if (end < 0 || holds_back(highest_start() > 0 || may_replicas_differ())) return "";
     const std::int64_t known = known_end(false);
-    for (const auto& [offset, read] : final_log()) {
-      if (offset < known && (read->leader_epoch <= epoch) != (offset < end))
-        return absl::StrCat("the record at offset ", offset, " has the leader epoch ", read->leader_epoch);
+    for (const auto& [offset, record] : known_log()) {
+      if (offset < known && record.leader_epoch >= 0 && (record.leader_epoch <= epoch) != (offset < end))
+        return absl::StrCat("the record at offset ", offset, " has the leader epoch ", record.leader_epoch);
     }
     return "";
   }
 
-  std::string check_fetch(const value& told) const {
+  std::string check_fetch(const value& told) {
     const std::int64_t hw = number_at(told, "highWatermark");
     const std::int64_t lso = number_at(told, "lastStableOffset");
     if (lso > hw) return "the LSO cannot exceed the HW";
@@ -175,8 +223,8 @@ class ResponseModel {
     return problem.empty() ? check_end(lso, true) : problem;
   }
 
-  std::string check_producers(const value& told) const {
-    if (exchange_.led != place_ || highest_start() > 0) return "";
+  std::string check_producers(const value& told) {
+    if (!is_led() || holds_back(highest_start() > 0)) return "";
     for (const History::Write& write : history_.writes) {
       if (!is_open(write) || write.ended > exchange_.begun || !history_.epochs.contains(write.transaction))
         continue;
@@ -238,27 +286,35 @@ class ResponseModel {
   const object request_;
   const object response_;
   const bool is_committed_;
+  const bool assumes_much_;
+  bool has_held_back_ = false;
   History::Place place_{"", clients::kEveryPartition};
 };
 
 }  // namespace
 
 void report_response(const History::Exchange& exchange, clients::Scope scope, const std::string& problem,
-                     clients::Findings& findings) {
+                     clients::Findings& findings, const clients::Doubt& doubt) {
   if (problem.empty()) return;
   scope.at = exchange.ended;
   findings.add(clients::AnomalyKind::response, scope,
                absl::StrCat("A response to ", exchange.api, " is wrong, because ", problem, ". The request ",
-                            exchange.request, " has got ", exchange.response, "."));
+                            exchange.request, " has got ", exchange.response, "."),
+               doubt);
 }
 
 void check_responses(const History& history, const clients::Audit& audit, clients::Findings& findings) {
   if (history.exchanges.empty()) return;
   FinalLogs logs(history, audit);
   for (const History::Exchange& exchange : history.exchanges) {
-    ResponseModel model(history, audit, logs, exchange);
+    ResponseModel model(history, audit, logs, exchange, false);
     const std::string problem = model.check();
     report_response(exchange, {model.place()}, problem, findings);
+    if (!problem.empty() || !model.has_held_back()) continue;
+    report_response(exchange, {model.place()}, ResponseModel(history, audit, logs, exchange, true).check(),
+                    findings,
+                    exchange.led == model.place() ? clients::Doubt{"the log may have been trimmed"}
+                                                  : clients::kFormerLeader);
   }
 }
 

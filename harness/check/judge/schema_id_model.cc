@@ -1,6 +1,7 @@
 // What holds for a schema of any type: an id or a version means one schema, a schema keeps its number, and
 // nothing is forgotten until it is deleted.
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -70,8 +71,8 @@ class RegistryIds {
     requests_.reserve(audit.registry_calls.size());
     for (const clients::Audit::RegistryCall& call : audit.registry_calls) {
       const RegistryRequest& request = requests_.emplace_back(call);
-      if (request.kind == SchemaCall::Kind::add && !request.has_plain_schema())
-        annotated_subjects_.insert(call.subject);
+      if (request.kind == SchemaCall::Kind::add && !request.has_plain_schema() && request.may_change())
+        annotated_from_.try_emplace(call.subject, call.begun);
       if (request.may_change_rules()) usual_until_ = std::min(usual_until_, call.begun);
       if (request.may_change_rules() || (call.method == "DELETE" && request.may_change()))
         removals_.push_back(&request);
@@ -148,11 +149,12 @@ class RegistryIds {
       return known.schema.is_different(now.schema)
                  ? absl::StrCat(has_got, "another schema has the id ", known.id)
                  : "";
-    const bool is_usual = std::max(first.call.ended, second.call.ended) < usual_until_;
+    const History::Moment ended = std::max(first.call.ended, second.call.ended);
+    const bool is_usual = ended < usual_until_;
     // A version passes its metadata on to the next one, and a request without references matches one with
     // them.
-    if (is_usual && has_only_plain_schemas(first.call.subject) &&
-        has_only_plain_schemas(second.call.subject) && first.has_plain_schema() &&
+    if (is_usual && has_only_plain_schemas(first.call.subject, ended) &&
+        has_only_plain_schemas(second.call.subject, ended) && first.has_plain_schema() &&
         second.has_plain_schema() && known.schema.is_same(now.schema))
       return absl::StrCat(has_got, "the same schema has the id ", known.id);
     if (first.version <= 0 || second.version <= 0 || !keeps_version(known, second)) return "";
@@ -162,8 +164,9 @@ class RegistryIds {
                ? absl::StrCat("has got version ", second.version, " after version ", first.version)
                : "";
   }
-  bool has_only_plain_schemas(const std::string& subject) const {
-    return !annotated_subjects_.contains(subject);
+  bool has_only_plain_schemas(const std::string& subject, History::Moment at) const {
+    const auto since = annotated_from_.find(subject);
+    return since == annotated_from_.end() || since->second > at;
   }
 
   std::string forgotten(const Sighting& known, const RegistryRequest& request) const {
@@ -173,7 +176,7 @@ class RegistryIds {
         (request.wants_latest || (request.version > 0 && request.version == known.request->version));
     const bool wants_its_schema =
         request.kind == SchemaCall::Kind::find && request.call.body == known.request->call.body &&
-        has_only_plain_schemas(request.call.subject) && request.call.ended < usual_until_;
+        has_only_plain_schemas(request.call.subject, request.call.ended) && request.call.ended < usual_until_;
     const bool wants_it = request.wanted_id == known.id ||
                           ((wants_its_version || wants_its_schema) && keeps_version(known, request));
     return wants_it ? absl::StrCat("shows that the registry has forgotten the schema with the id ", known.id)
@@ -183,7 +186,7 @@ class RegistryIds {
   std::vector<RegistryRequest> requests_;
   std::vector<const RegistryRequest*> removals_;
   std::vector<Sighting> known_;
-  std::set<std::string> annotated_subjects_;
+  std::map<std::string, History::Moment> annotated_from_;
   History::Moment usual_until_ =
       clients::kEndOfRun;  // A config, a mode or a load may change what an id depends on.
   bool has_contexts_ = false;
@@ -198,21 +201,23 @@ void check_pulsar_versions(const History& history, const clients::Audit& audit, 
     bool is_new = true;
     for (const auto& [earlier, its_schema] : known) {
       const History::Moment ended = std::max(use.ended, earlier->ended);
-      if (earlier->topic != use.topic ||
-          (replaced != audit.schemas_replaced_from.end() && replaced->second < ended))
-        continue;
+      if (earlier->topic != use.topic) continue;
+      const bool is_replaced = replaced != audit.schemas_replaced_from.end() && replaced->second < ended;
       const bool may_be_deleted = std::ranges::any_of(audit.schema_deletions, [&](const auto& one) {
-        return one.subject == use.topic && one.begun < ended;
+        return one.subject == use.topic && one.begun < ended && one.status / 100 != 4;
       });
       const bool are_writes = use.kind == History::SchemaUse::Kind::write && earlier->kind == use.kind;
       const bool has_same_version = earlier->version == use.version;
       is_new = is_new && !has_same_version;
       if (has_same_version ? its_schema.is_different(schema)
                            : are_writes && !may_be_deleted && its_schema.is_same(schema))
-        findings.add(clients::AnomalyKind::schema, {{use.topic, clients::kEveryPartition}, ended},
-                     absl::StrCat("The schema ", use.definition, " is version ", use.version, " of ",
-                                  use.topic, ", but ", has_same_version ? "another" : "the same",
-                                  " schema is version ", earlier->version, "."));
+        findings.add(
+            clients::AnomalyKind::schema, {{use.topic, clients::kEveryPartition}, ended},
+            absl::StrCat("The schema ", use.definition, " is version ", use.version, " of ", use.topic,
+                         ", but ", has_same_version ? "another" : "the same", " schema is version ",
+                         earlier->version, "."),
+            clients::Doubt().or_if(is_replaced, {"the schemas were uploaded, loaded or deleted for good",
+                                                 clients::Gap::unknown_schemas}));
     }
     if (is_new) known.emplace_back(&use, schema);
   }

@@ -100,8 +100,9 @@ void add_schema_use(const History::SchemaUse& use, bool has_deletions, SchemaOwn
 void check_pulsar_schemas(const History& history, const clients::Audit& audit, clients::Findings& findings) {
   std::map<std::string, SchemaOwner> topics;
   for (const History::SchemaUse& use : history.schema_uses) {
-    const bool has_deletions =
-        std::ranges::count(audit.schema_deletions, use.topic, &clients::Audit::RegistryCall::subject) > 0;
+    const bool has_deletions = std::ranges::any_of(audit.schema_deletions, [&use](const auto& one) {
+      return one.subject == use.topic && one.status / 100 != 4;
+    });
     if (use.type != "AUTO_CONSUME") add_schema_use(use, has_deletions, topics[use.topic]);
   }
   for (const clients::Audit::RegistryCall& one : audit.schema_deletions) {

@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "harness/check/judge/exchanges.h"
 #include "harness/check/judge/final_logs.h"
+#include "harness/check/witness/request_watch.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -20,13 +21,17 @@ class ShareOffsetModel {
         findings_(findings) {}
 
   void run() {
-    for (const History::Client& client : history_.clients) {
-      if (client.share) groups_[client.share->group].has_members = true;
+    for (std::uint32_t number = 0; number < history_.clients.size(); ++number) {
+      const std::optional<History::ShareMember>& share = history_.clients[number].share;
+      if (!share) continue;
+      History::Moment& first = groups_[share->group].joined_from;
+      first = std::min(first, audit_.start_of(number));
     }
     for (const History::Exchange& exchange : history_.exchanges) note(exchange);
     for (const History::Exchange& exchange : history_.exchanges) {
       if (exchange.api == "DescribeShareGroupOffsets") check_description(exchange);
     }
+    for (const History::Acquisition& one : history_.acquisitions) check_delivery(one);
     if (audit_.committed.empty()) return;
     for (const auto& [id, starts] : audit_.moved_share_groups) check_final_starts(id, starts);
   }
@@ -47,7 +52,7 @@ class ShareOffsetModel {
   };
   struct Group {
     std::vector<Move> moves;
-    bool has_members = false;
+    History::Moment joined_from = clients::kEndOfRun;
     History::Moment played_from = clients::kEndOfRun;  // A raw request has played a member or a coordinator.
   };
 
@@ -56,8 +61,10 @@ class ShareOffsetModel {
     if (absl::StrContains(api, "Describe") || (api != "DeleteGroups" && !absl::StrContains(api, "Share")))
       return;
     const object request = parsed_body(exchange.request);
-    const History::Moment confirmed =
-        exchange.led && is_plain_success(parsed_body(exchange.response)) ? exchange.ended : 0;
+    const object response = parsed_body(exchange.response);
+    if (check::fate_of_request(response, "", {"", clients::kEveryPartition}) == clients::Fate::refused)
+      return;
+    const History::Moment confirmed = exchange.led && is_plain_success(response) ? exchange.ended : 0;
     for (const std::string& id : json_access::texts_at(request, "groupsNames"))
       groups_[id].moves.push_back({{"", clients::kEveryPartition}, kNoStart, exchange.begun, confirmed});
     Group& group = groups_[text_at(request, "groupId")];
@@ -75,10 +82,16 @@ class ShareOffsetModel {
     }
   }
 
-  bool is_judged(const std::string& id, const History::Place& place, History::Moment at) {
-    return std::min(audit_.first_reset, groups_[id].played_from) >= at &&
-           !audit_.is_deleted_at(place.first, at) && effects_.is_intact(place) &&
+  // The judge names the deletions and the losses.
+  bool is_judged(const std::string& id, const History::Place& place, History::Moment at) const {
+    return !audit_.is_deleted_at(place.first, at) && effects_.is_intact(place) &&
            !effects_.share_groups.contains(id);
+  }
+  clients::Doubt doubt_at(const Group& group, History::Moment at) const {
+    return clients::Doubt()
+        .or_if(audit_.first_reset < at, {"a reset may have moved the group"})
+        .or_if(group.played_from < at,
+               {"a raw request has played a member or a coordinator", clients::Gap::raw_share_request});
   }
 
   void check_description(const History::Exchange& exchange) {
@@ -90,10 +103,15 @@ class ShareOffsetModel {
         if (start < 0 || text_at(told, "errorCode") != "NONE" || !is_judged(id, place, exchange.ended) ||
             may_start_at(id, place, start, exchange.ended))
           return;
+        const Group& known = groups_[id];
+        // With members, the start is held against a later one.
+        const bool has_members = known.joined_from < exchange.ended;
         report_response(
             exchange, {.place = place, .group = id},
             absl::StrCat("nothing has moved '", id, "' to offset ", start, " of ", partition_text(place)),
-            findings_);
+            findings_,
+            doubt_at(known, has_members ? clients::kEndOfRun : exchange.ended)
+                .or_if(has_members && !known.moves.empty(), {"a request may have moved the group back"}));
       });
     }
   }
@@ -105,11 +123,11 @@ class ShareOffsetModel {
     const auto sets_it = [&](const Move& one) {
       return one.place == place && one.start == start && one.begun < at;
     };
-    if (!group.has_members) return group.moves.empty() || std::ranges::any_of(group.moves, sets_it);
+    if (std::ranges::any_of(group.moves, sets_it)) return true;
+    // A group that the history lacks may have real members.
+    if (group.joined_from >= at) return group.moves.empty() && group.joined_from == clients::kEndOfRun;
     const auto known = audit_.share_groups.find(id);
-    if (!group.moves.empty() || !is_judged(id, place, clients::kEndOfRun) ||
-        known == audit_.share_groups.end())
-      return true;
+    if (!is_judged(id, place, clients::kEndOfRun) || known == audit_.share_groups.end()) return true;
     const auto last = known->second.start_offsets.find(place);
     return last == known->second.start_offsets.end() || start <= last->second;
   }
@@ -125,9 +143,31 @@ class ShareOffsetModel {
            });
   }
 
+  // The first members of a group begin where the last request has moved it.
+  void check_delivery(const History::Acquisition& one) {
+    const std::string& id = history_.clients[one.client].share->group;
+    const Group& group = groups_[id];
+    const auto is_last = [&](const Move& move) {
+      return move.place == one.place && move.confirmed != 0 && move.confirmed <= group.joined_from &&
+             std::ranges::all_of(group.moves, [&](const Move& other) {
+               return &other == &move || !other.concerns(one.place) ||
+                      (other.confirmed != 0 && other.confirmed < move.begun);
+             });
+    };
+    const auto last = std::ranges::find_if(group.moves, is_last);
+    if (last == group.moves.end() || one.offset >= last->start ||
+        !is_judged(id, one.place, clients::kEndOfRun))
+      return;
+    findings_.add(clients::AnomalyKind::unapplied, {.place = one.place, .group = id},
+                  absl::StrCat("The share group '", id, "' has delivered offset ", one.offset, " of ",
+                               partition_text(one.place), ", although a confirmed request has moved it to ",
+                               last->start, "."),
+                  doubt_at(group, clients::kEndOfRun));
+  }
+
   void check_final_starts(const std::string& id, const std::map<History::Place, std::int64_t>& starts) {
     const Group& group = groups_[id];
-    if (group.has_members) return;
+    if (group.joined_from != clients::kEndOfRun) return;
     for (const Move& move : group.moves) {
       const History::Place& place = move.place;
       // A request may name a topic in another form than the metadata does.
@@ -138,7 +178,8 @@ class ShareOffsetModel {
       if (!is_judged(id, place, clients::kEndOfRun) || may_end_at(group, place, start)) continue;
       findings_.add(clients::AnomalyKind::unapplied, {.place = place, .group = id},
                     absl::StrCat("The share group '", id, "' has the start offset ", start, " in ",
-                                 partition_text(place), ", although a confirmed request has changed that."));
+                                 partition_text(place), ", although a confirmed request has changed that."),
+                    doubt_at(group, clients::kEndOfRun));
     }
   }
 

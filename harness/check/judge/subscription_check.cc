@@ -1,5 +1,6 @@
 // Pulsar's subscriptions must lose their backlog.
 #include <algorithm>
+#include <array>
 
 #include "harness/check/history/history_parts.h"
 #include "harness/check/judge/workload_checks.h"
@@ -55,7 +56,44 @@ bool can_be_drained(Ending& ending, const clients::History::Subscription& subscr
          clients::subscription_knows_one_topic(ending.history(), ending.audit(), subscription.name, topic);
 }
 
+// Returns the subscriptions without a living consumer, by topic and name. Each is transactional if any of its
+// consumers was.
+std::map<std::pair<std::string, std::string>, clients::History::Subscription> abandoned_subscriptions(
+    Ending& ending) {
+  std::map<std::pair<std::string, std::string>, clients::History::Subscription> all;
+  for (const clients::History::Client& known : ending.history().clients) {
+    if (!known.subscription || !can_be_drained(ending, *known.subscription)) continue;
+    const clients::History::Subscription& own = *known.subscription;
+    clients::History::Subscription& agreed = all.try_emplace({own.topic, own.name}, own).first->second;
+    agreed.order = std::min(agreed.order, own.order);
+    agreed.transactional = agreed.transactional || own.transactional;
+  }
+  for (const clients::History::Client& known : ending.living()) {
+    if (known.subscription) all.erase({known.subscription->topic, known.subscription->name});
+  }
+  return all;
+}
+
+std::vector<cluster::SubscriptionView> views_of(Ending& ending,
+                                                const clients::History::Subscription& subscription) {
+  auto views = cluster::subscriptions_of(ending.cluster(), subscription.topic)
+                   .value_or(std::vector<cluster::SubscriptionView>());
+  std::erase_if(views, [&subscription](const auto& view) { return view.name != subscription.name; });
+  return views;
+}
+
+void note_emptied_subscriptions(Ending& ending) {
+  for (const auto& [key, subscription] : abandoned_subscriptions(ending)) {
+    for (const cluster::SubscriptionView& view : views_of(ending, subscription)) {
+      const auto end = ending.ends().find({subscription.topic, view.partition});
+      if (view.backlog == 0 && end != ending.ends().end())
+        ending.audit().acknowledged[{subscription.name, end->first}] = end->second;
+    }
+  }
+}
+
 bool drain_subscriptions(Ending& ending) {
+  note_emptied_subscriptions(ending);
   std::map<std::pair<std::string, std::string>, Ending::Group> all;
   Ending::Group transactional;
   for (const clients::History::Client& known : ending.living()) {
@@ -72,6 +110,31 @@ bool drain_subscriptions(Ending& ending) {
 }
 
 }  // namespace
+
+// An ended consumer's open transaction may hold messages for longer than the judge waits.
+std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std::string>& topics) {
+  constexpr std::array kTypes = {"Shared", "Key_Shared",
+                                 "Exclusive"};  // In the order of Subscription::Order.
+  std::set<std::string> left_out;
+  for (const auto& [key, subscription] : abandoned_subscriptions(ending)) {
+    const std::vector<cluster::SubscriptionView> views = views_of(ending, subscription);
+    const auto has_backlog = [](const auto& view) { return view.backlog > 0; };
+    const auto is_in_use = [](const auto& view) { return !view.consumers.empty(); };
+    if (std::ranges::none_of(views, has_backlog)) continue;
+    if (!topics.contains(subscription.topic) || subscription.transactional ||
+        std::ranges::any_of(views, is_in_use)) {
+      left_out.insert(subscription.name);
+      continue;
+    }
+    const cluster::json::object options{{"topic", subscription.topic},
+                                        {"subscription", subscription.name},
+                                        {"type", kTypes.at(static_cast<std::size_t>(subscription.order))}};
+    ending.outcome_of({{"do", "add_client"},
+                       {"name", "audit of " + subscription.name + " in " + subscription.topic},
+                       {"pulsar_consumer", options}});
+  }
+  return left_out;
+}
 
 WorkloadCheck subscription_check() {
   return {

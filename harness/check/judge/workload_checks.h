@@ -2,7 +2,8 @@
 // so it applies to a shrunk or handwritten scenario as it does to a generated one.
 #pragma once
 
-#include <vector>
+#include <set>
+#include <string>
 
 #include "harness/check/judge/ending.h"
 
@@ -19,5 +20,9 @@ struct WorkloadCheck {
 WorkloadCheck consumer_group_check();
 WorkloadCheck share_group_check();
 WorkloadCheck subscription_check();
+
+// Gives a new consumer to each subscription of these topics whose consumers have left a backlog behind.
+// Returns the names of those that cannot have one.
+std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std::string>& topics);
 
 }  // namespace wt::harness::scenario

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/clients/kafka_client.h"
 #include "sim/controller/names.h"
+#include "sim/kafka/server/context.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/wire/command_types.h"
 #include "sim/pulsar/wire/server_error.h"
@@ -190,8 +191,20 @@ bool ExcuseWatch::can_interfere(std::int16_t api_key) {
   return std::ranges::count(kInterferences, kafka::find_api(api_key)->name, &InterferenceRow::api) > 0;
 }
 
-void ExcuseWatch::see_request(std::int16_t api_key, const FaultNames& names, bool is_raw) {
-  const std::string api = kafka::find_api(api_key)->name;
+void ExcuseWatch::add_unless_refused(const kafka::RequestContext& request, Excuse excuse) {
+  if (first_moments_.contains(excuse)) return;
+  const History::Moment at = ++history_.last;
+  requests_.follow(request, excuse.group, excuse.place, [this, at](clients::Fate fate) {
+    auto answered = unanswered_.extract(at);
+    if (fate == clients::Fate::refused) return;
+    History::Moment& first = first_moments_.try_emplace(std::move(answered.mapped()), at).first->second;
+    first = std::min(first, at);
+  });
+  unanswered_.emplace(at, std::move(excuse));
+}
+
+void ExcuseWatch::see_request(const kafka::RequestContext& request, const FaultNames& names, bool is_raw) {
+  const std::string api = request.request.api->name;
   const std::string reason = is_raw ? "a raw " + api + " was sent" : "a real client has sent " + api;
   const Gap gap = is_raw ? Gap::waived : Gap::real_clients;
   const Place anywhere("", kEveryPartition);
@@ -201,24 +214,27 @@ void ExcuseWatch::see_request(std::int16_t api_key, const FaultNames& names, boo
     switch (row.target) {
       case Target::group:
         for (const std::string& group : names.groups) {
-          for (const Place& place : places) add({gap, reason, row.kinds, place, group});
+          for (const Place& place : places)
+            add_unless_refused(request, {gap, reason, row.kinds, place, group});
         }
         break;
       case Target::share_group:
         // The models of responses know the raw requests. A share session need not name its partitions again.
         for (const std::string& group : names.groups)
-          add({is_raw ? Gap::raw_share_request : gap, reason,
-               is_raw ? AnomalyKinds(Kind::redelivered, Kind::abandoned) : row.kinds, anywhere, group});
+          add_unless_refused(request, {is_raw ? Gap::raw_share_request : gap, reason,
+                                       is_raw ? AnomalyKinds(Kind::redelivered, Kind::abandoned) : row.kinds,
+                                       anywhere, group});
         break;
       case Target::transaction:
         for (const std::string& id : names.transactional_ids)
-          add({.gap = gap, .reason = reason, .kinds = row.kinds, .transactional_id = id});
+          add_unless_refused(request,
+                             {.gap = gap, .reason = reason, .kinds = row.kinds, .transactional_id = id});
         break;
       case Target::partition:
-        for (const Place& place : places) add({gap, reason, row.kinds, place});
+        for (const Place& place : places) add_unless_refused(request, {gap, reason, row.kinds, place});
         break;
       case Target::cluster:
-        if (!is_raw) add({gap, reason, row.kinds});
+        if (!is_raw) add_unless_refused(request, {gap, reason, row.kinds});
     }
   }
 }
@@ -313,6 +329,7 @@ void ExcuseWatch::add_shared_identities(std::vector<Excuse>& all) const {
 std::vector<Excuse> ExcuseWatch::all() const {
   std::vector<Excuse> all;
   for (const auto& [excuse, at] : first_moments_) all.emplace_back(excuse).at = at;
+  for (const auto& [at, excuse] : unanswered_) all.emplace_back(excuse).at = at;
   add_shared_identities(all);
   return all;
 }

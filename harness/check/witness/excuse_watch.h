@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/check/witness/append_log.h"
+#include "harness/check/witness/request_watch.h"
 #include "sim/faults/observer.h"
 #include "sim/faults/rules.h"
 
@@ -21,15 +22,16 @@ class ExcuseWatch {
  public:
   using Place = clients::History::Place;
 
-  explicit ExcuseWatch(clients::History& history) : history_(history) {}
+  ExcuseWatch(clients::History& history, RequestWatch& requests) : history_(history), requests_(requests) {}
 
   void see_fault(const FaultSite& site, const FaultDecision& fault);
   // Whether see_request() can make an excuse of a request with this API key.
   static bool can_interfere(std::int16_t api_key);
-  // Takes a request of a real client, or a raw one.
-  void see_request(std::int16_t api_key, const FaultNames& names, bool is_raw);
+  // Takes a request of a real client, or a raw one. It excuses nothing if the broker refuses it.
+  void see_request(const kafka::RequestContext& request, const FaultNames& names, bool is_raw);
   void see_append(const Place& place, const Append& append, bool verifies_transactions);
   void see_stall() { has_stalled_ = true; }
+  bool has_stalled() const noexcept { return has_stalled_; }
   // An empty topic or an internal one stands for all.
   void see_damage(clients::Gap gap, std::string reason, const Place& place);
   void see_loaded_offset(const Place& place, const std::string& group);
@@ -42,12 +44,15 @@ class ExcuseWatch {
 
  private:
   void see_forgery(const FaultSite& site, const FaultDecision& fault);
+  void add_unless_refused(const kafka::RequestContext& request, clients::Excuse excuse);
   void see_marker(const Place& place, const Append& marker);
   void excuse_transactions(const char* reason, std::uint32_t client);
   void add_shared_identities(std::vector<clients::Excuse>& all) const;
 
   clients::History& history_;
+  RequestWatch& requests_;
   std::map<clients::Excuse, clients::History::Moment> first_moments_;
+  std::map<clients::History::Moment, clients::Excuse> unanswered_;
   bool has_stalled_ = false;  // A fault, a link or a pause has held something back.
   // The transaction that last wrote with a producer id.
   std::map<std::pair<Place, std::int64_t>, std::uint32_t> last_transactions_;

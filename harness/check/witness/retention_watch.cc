@@ -9,10 +9,6 @@
 namespace wt::harness::check {
 namespace {
 
-void lower_limit(std::optional<std::int64_t>& limit, std::int64_t value) {
-  if (value >= 0) limit = std::min(limit.value_or(value), value);
-}
-
 std::int64_t max_bytes_per_offset(const std::vector<Append>& appends) {
   // The storage's own header and what the cleaner adds to a batch are smaller.
   constexpr std::int64_t kMaxFraming_bytes = 512;
@@ -31,24 +27,24 @@ void RetentionWatch::see_limits(const std::string& topic, std::int64_t time_ms, 
 }
 
 void RetentionWatch::see_deletion(const Place& place, std::int64_t offset) {
-  Permission& permission = permissions_[place.first];
-  if (offset == -1) ++permission.unresolved[place.second];
-  permission.deleted_before[place.second] = std::max(permission.deleted_before[place.second], offset);
+  permissions_[place.first].deletions[place.second].insert(offset);
+}
+
+void RetentionWatch::withdraw_deletion(const Place& place, std::int64_t offset) {
+  permissions_[place.first].deletions[place.second].extract(offset);
 }
 
 void RetentionWatch::see_resolved_end(const Place& place, std::int64_t high_watermark) {
-  std::int64_t& unresolved = permissions_[place.first].unresolved[place.second];
-  if (unresolved == 0) return;
-  --unresolved;
-  see_deletion(place, high_watermark);
+  if (permissions_[place.first].deletions[place.second].extract(-1)) see_deletion(place, high_watermark);
 }
 
 void RetentionWatch::see_trim(const broker::Partition& leader, clients::History::Moment now) {
   const broker::PartitionIdentity& identity = leader.identity();
   Permission& permission = permissions_[identity.topic];
+  const std::multiset<std::int64_t>& deletions = permission.deletions[identity.index];
   trims_[{identity.topic, identity.index}].push_back(
       {now, identity.topic_id, to_ms(leader.kernel().now()), leader.log_start_offset(),
-       leader.log_end_offset(), permission.deleted_before[identity.index], permission.limits});
+       leader.log_end_offset(), deletions.empty() ? 0 : *deletions.rbegin(), permission.limits});
 }
 
 bool RetentionWatch::Trim::may_take(const Append& append, std::int64_t offset,

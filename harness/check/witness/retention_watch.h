@@ -2,15 +2,22 @@
 // excuses what is below a log start.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/check/witness/append_log.h"
 
 namespace wt::harness::check {
+
+// A negative value is no limit.
+inline void lower_limit(std::optional<std::int64_t>& limit, std::int64_t value) {
+  if (value >= 0) limit = std::min(limit.value_or(value), value);
+}
 
 class RetentionWatch {
  public:
@@ -21,6 +28,7 @@ class RetentionWatch {
   void see_limits(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes);
   // With the offset -1, a later see_resolved_end() says how far the deletion goes.
   void see_deletion(const Place& place, std::int64_t offset);
+  void withdraw_deletion(const Place& place, std::int64_t offset);
   void see_resolved_end(const Place& place, std::int64_t high_watermark);
   void see_trim(const broker::Partition& leader, clients::History::Moment now);
   void forget(const std::string& topic) { permissions_.erase(topic); }
@@ -35,8 +43,7 @@ class RetentionWatch {
   };
   struct Permission {
     Limits limits;
-    std::map<std::int32_t, std::int64_t> deleted_before;  // These two are by partition.
-    std::map<std::int32_t, std::int64_t> unresolved;
+    std::map<std::int32_t, std::multiset<std::int64_t>> deletions;  // Their offsets, by partition.
   };
   struct Trim {
     clients::History::Moment at = 0;

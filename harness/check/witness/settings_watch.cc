@@ -105,11 +105,16 @@ void SettingsWatch::note(const clients::Audit::FactKey& key, std::string value) 
 void SettingsWatch::see_topic(const TopicState* before, const TopicState* now) {
   if (now == nullptr) return note({Fact::partitions, before->name, ""}, "");
   note({Fact::partitions, now->name, ""}, absl::StrCat(now->partition_count()));
-  for (std::int32_t number = 0; number < now->partition_count() && !controller::is_internal_topic(now->name);
+  const bool is_internal = controller::is_internal_topic(now->name);
+  for (std::int32_t number = 0; number < now->partition_count() && (before != nullptr || !is_internal);
        ++number) {
     const controller::PartitionState& state = *now->partition(number);
     const controller::PartitionState* const old = before == nullptr ? nullptr : before->partition(number);
-    if (old != nullptr && old->replicas == state.replicas && old->removing == state.removing) continue;
+    if (old == nullptr ? audit_.leader_epochs.contains({now->name, number})
+                       : old->leader_epoch != state.leader_epoch)
+      audit_.leader_epochs[{now->name, number}][now_] = state.leader_epoch;
+    if (is_internal || (old != nullptr && old->replicas == state.replicas && old->removing == state.removing))
+      continue;
     std::set<std::int32_t> target(state.replicas.begin(), state.replicas.end());
     for (const std::int32_t leaving : state.removing) target.erase(leaving);
     note({Fact::replicas, now->name, absl::StrCat(number)}, absl::StrJoin(target, ","));
@@ -128,10 +133,9 @@ void SettingsWatch::see_resource(const MetadataImage& before, const MetadataImag
         .get(config::group::kShareDeliveryCountLimit);
   };
   if (limit_in(before) == limit_in(now)) return;
-  // A broker that lags still applies the former limit.
-  std::int32_t& lowest = audit_.share_groups[name].delivery_limit;
-  lowest = static_cast<std::int32_t>(lowest == 0 ? limit_in(before)
-                                                 : std::min<std::int64_t>(lowest, limit_in(before)));
+  auto& limits = audit_.share_groups[name].limits;
+  limits.try_emplace(0, static_cast<std::int32_t>(limit_in(before)));
+  limits[now_] = static_cast<std::int32_t>(limit_in(now));
 }
 
 void SettingsWatch::see_cluster(const MetadataImage& before, const MetadataImage& now) {
@@ -150,7 +154,8 @@ void SettingsWatch::see_cluster(const MetadataImage& before, const MetadataImage
 void SettingsWatch::see_limits(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes) {
   constexpr std::int64_t kUsualRetention_ms = to_ms(kHour_ns) * 24 * 7;
   retention_.see_limits(topic, time_ms, size_bytes);
-  if (size_bytes >= 0 || (time_ms >= 0 && time_ms < kUsualRetention_ms)) audit_.may_be_trimmed.insert(topic);
+  if (size_bytes >= 0 || (time_ms >= 0 && time_ms < kUsualRetention_ms))
+    audit_.trimmed_from.try_emplace(topic, now_);
 }
 
 void SettingsWatch::see_configs(const MetadataImage& image, const TopicState& topic) {
@@ -161,11 +166,13 @@ void SettingsWatch::see_configs(const MetadataImage& image, const TopicState& to
       audit_.append_times.try_emplace(topic.name, now_);
     clients::Audit::Cleaner& cleaner = audit_.cleaners[topic.name];
     const std::int64_t tombstones_ms = configs.get(config::topic::kDeleteRetentionMs);
+    if (cleaner.delete_retention_ms > tombstones_ms)
+      cleaner.earlier_ms.try_emplace(now_, *cleaner.delete_retention_ms);
     cleaner.delete_retention_ms =
         std::min(cleaner.delete_retention_ms.value_or(tombstones_ms), tombstones_ms);
     if (config::list_contains(configs.text(config::topic::kCleanupPolicy), "compact")) {
       if (audit_.compacted.insert(topic.name).second) cleaner.idle_until = now_;
-      audit_.may_be_trimmed.insert(topic.name);
+      audit_.trimmed_from.try_emplace(topic.name, now_);
     }
     if (!config::list_contains(configs.text(config::topic::kCleanupPolicy), "delete")) continue;
     see_limits(topic.name, configs.get(config::topic::kRetentionMs),
@@ -193,7 +200,12 @@ void SettingsWatch::see_policies(const MetadataImage& image, const TopicState& t
   const pulsar::TopicLimits limits = pulsar::limits_of(image, topic, file_);
   if (limits.deduplicates) audit_.deduplicated.insert(topic.name);
   const clients::History::Place place(topic.name, clients::kEveryPartition);
-  if (limits.need_care())
+  Expiry& expiry = expiries_[topic.name];
+  if (limits.time_to_live_s > 0) lower_limit(expiry.message_ms, limits.time_to_live_s * 1'000);
+  if (limits.idle_subscription_min > 0)
+    lower_limit(expiry.subscription_ms, limits.idle_subscription_min * to_ms(kMinute_ns));
+  if ((limits.size.is_set() && limits.size.evicts()) || (limits.age.is_set() && limits.age.evicts()) ||
+      limits.inactive.deletes)
     excuses_.see_moved_subscription(clients::Gap::intervention,
                                     "a policy lets brokers move the subscriptions of " + topic.name, place,
                                     "");
@@ -211,6 +223,16 @@ void SettingsWatch::see_policies(const MetadataImage& image, const TopicState& t
       (controller::find_policies(image, controller::kBrokersResource) != nullptr &&
        !controller::is_unchanged_since_start(image, controller::kBrokersResource)))
     administered_.insert(topic.name);
+}
+
+SettingsWatch::Expiry SettingsWatch::expiry_of(const std::string& topic) const {
+  const auto found = expiries_.find(topic);
+  return found == expiries_.end() ? Expiry() : found->second;
+}
+
+bool SettingsWatch::is_rightful(const broker::Partition& leader) const {
+  const auto epochs = audit_.leader_epochs.find({leader.identity().topic, leader.identity().index});
+  return epochs == audit_.leader_epochs.end() || epochs->second.rbegin()->second == leader.leader_epoch();
 }
 
 std::int64_t SettingsWatch::deduplication_ms(const broker::Partition& leader) {

@@ -1,6 +1,7 @@
 #include "harness/check/witness/witness.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "absl/strings/str_cat.h"
 #include "sim/clients/pulsar_connection.h"
@@ -15,8 +16,6 @@
 #include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/wire/messages/cluster.h"
-#include "sim/kafka/wire/messages/group_admin.h"
-#include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/share_offsets.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/pulsar/compaction/compaction.h"
@@ -38,16 +37,24 @@ std::int64_t wiped_bookies(cluster::Cluster& cluster) {
 Witness::Witness(cluster::Cluster& cluster, History& history)
     : cluster_(cluster),
       history_(history),
-      offsets_expire_ns_(saturating_add(
-          cluster.kernel().epoch(),
-          from_ms(to_ms(kMinute_ns) *
-                  config::Resolver(cluster.broker_file()).get(config::broker::kOffsetsRetentionMinutes)))) {
+      offsets_(history, known_, requests_,
+               to_ms(kMinute_ns) *
+                   config::Resolver(cluster.broker_file()).get(config::broker::kOffsetsRetentionMinutes)) {
+  note_time();
   using LogKind = clients::Audit::LogKind;
   known_.log_kind = cluster.options().replicated ? LogKind::replicated : LogKind::shared;
   settings_.see(controller::MetadataImage(), *cluster.image(), ++history_.last);
 }
 
+std::int64_t Witness::note_time() {
+  const std::int64_t now_ms = to_ms(cluster_.kernel().now());
+  known_.times.note(history_.last, now_ms);
+  return now_ms;
+}
+
 void Witness::look() {
+  note_time();
+  known_.client_starts.resize(history_.clients.size(), std::exchange(looked_at_, history_.last));
   see_losses();
   see_successors();
   std::set<std::string> groups;
@@ -64,11 +71,15 @@ void Witness::look() {
 }
 
 clients::Audit Witness::audit() {
+  note_time();
+  known_.client_starts.resize(history_.clients.size(), looked_at_);
   see_losses();
   appends_.attribute(history_);
+  subscriptions_.attribute();
+  offsets_.settle_refused_commits();
   restarts_.doubt_refusals();
   clients::Audit audit = known_;
-  audit.duration_ms = to_ms(cluster_.kernel().now() - cluster_.kernel().epoch());
+  if (!history_.exchanges.empty()) note_open_transactions(audit);
   for (const auto& [topic, count] : open_compactions_) {
     if (count > 0) audit.copies_change_until[topic] = clients::kEndOfRun;
   }
@@ -87,6 +98,20 @@ clients::Audit Witness::audit() {
     }
   }
   return audit;
+}
+
+void Witness::note_open_transactions(clients::Audit& audit) const {
+  for (const auto& [place, appends] : appends_.all()) {
+    std::map<std::int64_t, History::Moment> next_markers;  // By producer id.
+    for (const Append& append : appends | std::views::reverse) {
+      if (append.header.kind != formats::PayloadKind::kKafkaBatch || !append.header.transactional) continue;
+      History::Moment& marker =
+          next_markers.try_emplace(append.header.producer_id, clients::kEndOfRun).first->second;
+      if (append.header.control) marker = append.at;
+      for (std::uint32_t i = 0; i < append.sends; ++i)
+        audit.open_until[{append.first_send + i, append.offset_of(i)}] = marker;
+    }
+  }
 }
 
 void Witness::check_removals(const History& history, const clients::Audit& audit,
@@ -175,6 +200,7 @@ void Witness::on_append(const broker::Partition& leader, const formats::Entry& e
       excuses_.see_damage(Gap::intervention, "somebody has written into " + leader.identity().topic, {});
     return;
   }
+  note_time();
   const Place place(leader.identity().topic, leader.identity().index);
   // A non-persistent topic has no id and keeps nothing.
   if (leader.identity().topic_id == Uuid()) {
@@ -202,7 +228,7 @@ void Witness::on_trim(const broker::Partition& leader) {
   auto& starts = known_.trims[{identity.topic, identity.index}];
   if (starts.empty() || starts.rbegin()->second < leader.log_start_offset())
     starts[history_.last] = leader.log_start_offset();
-  known_.may_be_trimmed.insert(identity.topic);
+  known_.trimmed_from.try_emplace(identity.topic, history_.last);
 }
 
 void Witness::on_topic_deletion(const controller::DeleteTopics& request) {
@@ -257,26 +283,55 @@ void Witness::see_successors() {
 
 // --- requests ---
 
+void Witness::permit_trim(const kafka::RequestContext& request, const Place& place, std::int64_t offset) {
+  on_intervention({Intervention::Kind::delete_records, place.first, place.second, offset});
+  requests_.follow(request, "", place, [this, place, offset](clients::Fate fate) {
+    if (fate == clients::Fate::refused) retention_.withdraw_deletion(place, offset);
+  });
+}
+
+// A broker repeats a request to the controller that gets no response, so a stalled attempt may still take
+// effect.
+void Witness::permit_election(const kafka::RequestContext& request, const std::string& topic) {
+  on_intervention({Intervention::Kind::elect_uncleanly, topic});
+  requests_.follow(request, "", {topic, kEveryPartition}, [this, topic](clients::Fate fate) {
+    see_losses();
+    if (fate == clients::Fate::refused && !excuses_.has_stalled() && cluster_.options().controllers <= 1)
+      settings_.withdraw_unclean_election(topic);
+  });
+}
+
+// A request for a topic that does not exist must not doom a later one. The handler reports no unauthorized
+// request.
+void Witness::follow_deletion(const kafka::RequestContext& request, const std::string& topic) {
+  requests_.follow(request, "", {topic, kEveryPartition}, [this, topic](clients::Fate fate) {
+    const controller::ImagePtr image = cluster_.image();
+    if (fate == clients::Fate::refused && !excuses_.has_stalled() && image != nullptr &&
+        image->topic(topic) == nullptr)
+      doomed_names_.extract(topic);
+  });
+}
+
 void Witness::see_permissions(const kafka::RequestContext& request) {
   if (const auto* const deletion = request.request.body.get<kafka::DeleteRecordsRequest>()) {
     for (const auto& topic : deletion->topics) {
       for (const auto& one : topic.partitions)
-        on_intervention({Intervention::Kind::delete_records, controller::kafka_topic_name(topic.name),
-                         one.partition_index, one.offset});
+        permit_trim(request, {controller::kafka_topic_name(topic.name), one.partition_index}, one.offset);
     }
+  }
+  if (request.request.body.get<kafka::DeleteTopicsRequest>() != nullptr) {
+    for (const auto& one : kafka::names_in(request).partitions) follow_deletion(request, one.topic);
   }
   const auto* const election = request.request.body.get<kafka::ElectLeadersRequest>();
   if (election == nullptr ||
       election->election_type != static_cast<std::int8_t>(controller::ElectionType::unclean))
     return;
-  if (!election->topic_partitions) return on_intervention({Intervention::Kind::elect_uncleanly});
-  for (const auto& one : *election->topic_partitions)
-    on_intervention({Intervention::Kind::elect_uncleanly, one.topic});
+  if (!election->topic_partitions) return permit_election(request, "");
+  for (const auto& one : *election->topic_partitions) permit_election(request, one.topic);
 }
 
 void Witness::on_kafka_request(const kafka::RequestContext& request) {
-  if (cluster_.kernel().now() >= offsets_expire_ns_)
-    known_.offsets_expire_from = std::min(known_.offsets_expire_from, history_.last);
+  offsets_.see_request(request, note_time());
   see_permissions(request);
   const auto [known, is_new] = interfering_apis_.try_emplace(request.request.api->key);
   if (is_new) known->second = ExcuseWatch::can_interfere(known->first);
@@ -284,16 +339,14 @@ void Witness::on_kafka_request(const kafka::RequestContext& request) {
   const History::Origin origin = origin_of(request.connection.id, request.client_id);
   if (origin == History::Origin::simulated) return;
   const FaultNames names = kafka::names_in(request);
-  excuses_.see_request(request.request.api->key, names, origin == History::Origin::raw_request);
-  for (const std::string& group : names.groups) {
-    if (request.request.body.get<kafka::AlterShareGroupOffsetsRequest>() != nullptr)
-      known_.moved_share_groups.try_emplace(group);
-    if (request.request.body.get<kafka::DeleteGroupsRequest>() != nullptr)
-      known_.offset_deletions.try_emplace({group, {}}, history_.last);
-    if (request.request.body.get<kafka::OffsetDeleteRequest>() == nullptr) continue;
-    for (const auto& one : names.partitions)
-      known_.offset_deletions.try_emplace({group, {one.topic, one.partition}}, history_.last);
-  }
+  excuses_.see_request(request, names, origin == History::Origin::raw_request);
+  if (request.request.body.get<kafka::AlterShareGroupOffsetsRequest>() == nullptr) return;
+  for (const std::string& group : names.groups) known_.moved_share_groups.try_emplace(group);
+}
+
+void Witness::on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
+                               std::int64_t /*offset*/) {
+  offsets_.see_expiry(std::string(group), {std::string(topic), partition}, note_time());
 }
 
 void Witness::on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
@@ -342,9 +395,11 @@ void Witness::on_response(std::size_t request, const wt::http::Response& respons
 void Witness::on_fault(const FaultSite& site, const FaultDecision& fault) {
   constexpr std::int32_t kShareFetchKey = 78;
   const FaultPoint& point = *site.point;
-  if (point.protocol == FaultProtocol::kafka && site.api_key == kShareFetchKey &&
-      (fault.is(FaultAction::answer) || fault.is(FaultAction::answer_after)))
-    known_.hidden_share_fetches.insert(++history_.last);
+  if (point.protocol == FaultProtocol::kafka &&
+      (fault.is(FaultAction::answer) || fault.is(FaultAction::answer_after))) {
+    requests_.see_forgery(site.connection);
+    if (site.api_key == kShareFetchKey) known_.hidden_share_fetches.insert(++history_.last);
+  }
   if (point.protocol == FaultProtocol::pulsar && point.phase == FaultPhase::received &&
       fault.is(FaultAction::drop_request))
     known_.commands_lost = true;
@@ -361,7 +416,7 @@ void Witness::on_intervention(const Intervention& intervention) {
   const History::Moment now = ++history_.last;
   switch (intervention.kind) {
     case What::delete_records:
-      known_.may_be_trimmed.insert(topic);
+      known_.trimmed_from.try_emplace(topic, now);
       return retention_.see_deletion(place, intervention.number);
     case What::resolve_end:
       return retention_.see_resolved_end(place, intervention.number);

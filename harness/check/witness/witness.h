@@ -9,8 +9,9 @@
 #include <vector>
 
 #include "harness/check/witness/deposed_watch.h"
+#include "harness/check/witness/offset_watch.h"
 #include "harness/check/witness/restart_watch.h"
-#include "harness/check/witness/settings_watch.h"
+#include "harness/check/witness/subscription_watch.h"
 #include "sim/faults/observation.h"
 
 namespace wt::harness::check {
@@ -45,7 +46,11 @@ class Witness final : public Observer {
 
   void on_kafka_send(std::uint32_t send, std::uint64_t connection, std::int32_t correlation_id) override;
   void on_pulsar_send(std::uint32_t send, const Slice& entry) override;
+  void on_kafka_arrival(const kafka::RequestContext& request) override { requests_.see_arrival(request); }
   void on_kafka_request(const kafka::RequestContext& request) override;
+  void on_kafka_response(const kafka::RequestContext& request, const kafka::Reply& reply) override {
+    requests_.see_response(request, reply);
+  }
   void on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
   std::size_t on_registry_request(const wt::http::Request& request, std::string_view subject) override;
   std::size_t on_schema_deletion(std::string_view topic) override;
@@ -61,6 +66,16 @@ class Witness final : public Observer {
   void on_restart(const broker::Partition& replica, const broker::ProducerStates& forgotten) override {
     restarts_.see_restart(replica, forgotten);
   }
+  void on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
+                        std::int64_t offset) override;
+  void on_cursor_move(const broker::Partition& leader, const pulsar::Subscription& subscription,
+                      const CursorMove& move) override {
+    subscriptions_.see_move(leader, subscription, move);
+  }
+  void on_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
+                   std::int64_t ordinal, std::uint32_t /*redeliveries*/) override {
+    subscriptions_.see_delivery(leader, subscription, ordinal);
+  }
   void on_topic_deletion(const controller::DeleteTopics& request) override;
   void on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) override;
   void on_fault(const FaultSite& site, const FaultDecision& fault) override;
@@ -71,7 +86,13 @@ class Witness final : public Observer {
                    const broker::AdmissionOptions& options);
   // Returns `simulated` for a client that writes its own history.
   clients::History::Origin origin_of(std::uint64_t connection, std::string_view client_id) const;
+  // Returns the present time.
+  std::int64_t note_time();
+  void note_open_transactions(clients::Audit& audit) const;
   void see_permissions(const kafka::RequestContext& request);
+  void permit_trim(const kafka::RequestContext& request, const Place& place, std::int64_t offset);
+  void permit_election(const kafka::RequestContext& request, const std::string& topic);
+  void follow_deletion(const kafka::RequestContext& request, const std::string& topic);
   void see_deleted(const controller::TopicState& topic, controller::MetadataOffset metadata_end);
   void see_successors();
   void see_losses();
@@ -81,18 +102,21 @@ class Witness final : public Observer {
   clients::History& history_;
   clients::Audit known_;
   AppendLog appends_{history_};
-  ExcuseWatch excuses_{history_};
+  RequestWatch requests_;
+  ExcuseWatch excuses_{history_, requests_};
   RestartWatch restarts_{history_, appends_};
   RetentionWatch retention_;
   SettingsWatch settings_{cluster_, known_, retention_, excuses_};
   DeposedWatch deposed_{cluster_, history_};
+  SubscriptionWatch subscriptions_{history_, known_, appends_, settings_, excuses_};
+  OffsetWatch offsets_;
   DeletionListener on_deletion_;
-  TimeNs offsets_expire_ns_;
+  clients::History::Moment looked_at_ = 0;
   std::map<std::pair<std::uint64_t, std::int32_t>, std::uint32_t>
       kafka_sends_;  // By connection and correlation id.
   std::map<std::pair<Place, std::uint64_t>, std::uint32_t> pulsar_sends_;  // By the hash of the entry.
   std::vector<std::pair<std::vector<clients::Audit::RegistryCall>*, std::size_t>> calls_;
-  std::set<std::string> doomed_names_;  // Somebody has asked to delete these topics.
+  std::multiset<std::string> doomed_names_;  // Somebody has asked to delete these topics.
   std::set<Uuid> doomed_ids_;
   std::map<Uuid, clients::History::Moment> deleted_ids_;
   // A broker may serve these deleted topics until its metadata has reached this offset.

@@ -1,6 +1,7 @@
 #include "harness/replay/scenario/history_file.h"
 
 #include <algorithm>
+#include <deque>
 #include <limits>
 #include <map>
 #include <optional>
@@ -77,6 +78,10 @@ class EventReader {
   bool is_empty() const noexcept { return line_ == 0; }
 
   WrittenHistory finish() {
+    forget_doubtful_matches();
+    for (const auto& [what, open] : received_) {
+      if (open.acknowledgements > 0) out_.ambiguous.insert(clients::AnomalyKind::undone);
+    }
     spread();
     for (const std::uint32_t reader : out_.read_all) {
       const History::Client& known = out_.history.clients[reader];
@@ -146,8 +151,18 @@ class EventReader {
                 " before: another client needs another name.");
   }
 
-  using Sending = std::tuple<std::uint32_t, std::string, std::string>;   // client, topic, value
-  using SendsByKey = std::map<std::optional<std::string>, std::size_t>;  // the latest write of each
+  using Sending = std::tuple<std::uint32_t, std::string, std::string>;  // client, topic, value
+  // The sends of one value and key that have no response yet, by their places in the history.
+  struct OpenSends {
+    std::deque<std::size_t> writes;
+    std::optional<std::size_t> guess;  // Responses have met several at once, which `guesses_` lists.
+  };
+  using SendsByKey = std::map<std::optional<std::string>, OpenSends>;
+  // The deliveries of one value whose acknowledgements are not known yet.
+  struct OpenDeliveries {
+    std::map<std::pair<std::int32_t, History::MessageId>, std::size_t> latest;
+    std::size_t acknowledgements = 0;  // These have named no id.
+  };
   static Sending sending(std::uint32_t who, Fields& fields) {
     std::string topic = fields.text("topic");
     return {who, std::move(topic), fields.text("value")};
@@ -165,9 +180,14 @@ class EventReader {
     History::Write& write = add(what);
     write.begun = line_;
     if (fields.has("key")) write.key = fields.text("key");
-    under_way_[what][write.key] = out_.history.writes.size() - 1;
     if (fields.has("partition")) write.place.second = partition(fields);
     if (fields.has("transaction")) write.transaction = transaction(write.client, fields.text("transaction"));
+    OpenSends& open = under_way_[what][write.key];
+    // A send of an earlier transaction gets no response any more.
+    if (!open.writes.empty() && out_.history.writes[open.writes.back()].transaction != write.transaction)
+      open = {};
+    open.writes.push_back(out_.history.writes.size() - 1);
+    if (open.guess) guesses_[*open.guess].push_back(open.writes.back());
   }
   // Several sends of one value may be under way, such as tombstones, and then the key tells them apart.
   History::Write& answered_write(const Sending& what, Fields& fields) {
@@ -181,10 +201,41 @@ class EventReader {
       ++unmatched_answers_;
       return add(what);
     }
-    History::Write& write = out_.history.writes[send->second];
-    sends.erase(send);
+    OpenSends& open = send->second;
+    if (open.writes.size() > 1 && !open.guess) {
+      open.guess = guesses_.size();
+      guesses_.emplace_back(open.writes.begin(), open.writes.end());
+    }
+    const std::int32_t told = fields.has("partition") ? partition(fields) : kAnywhere;
+    auto first = std::ranges::find_if(open.writes, [&](std::size_t index) {
+      const std::int32_t named = out_.history.writes[index].place.second;
+      return named == told || named == kAnywhere;
+    });
+    if (first == open.writes.end()) first = open.writes.begin();
+    History::Write& write = out_.history.writes[*first];
+    open.writes.erase(first);
+    if (open.writes.empty()) sends.erase(send);
     if (sends.empty()) under_way_.erase(found);
     return write;
+  }
+  // Equal sends take their responses in turn. That is certain only if all were stored in that order in one
+  // partition. Otherwise nobody knows which of them began when.
+  void forget_doubtful_matches() {
+    std::vector<History::Write>& all = out_.history.writes;
+    const auto breaks_order = [&all](std::size_t one, std::size_t next) {
+      return all[one].fate != Fate::done || all[next].fate != Fate::done ||
+             all[one].place != all[next].place ||
+             std::pair(all[one].offset, all[one].id) > std::pair(all[next].offset, all[next].id);
+    };
+    for (const std::vector<std::size_t>& guess : guesses_) {
+      if (std::ranges::adjacent_find(guess, breaks_order) == guess.end()) continue;
+      out_.ambiguous.insert(clients::AnomalyKind::order);
+      const History::Moment first = all[guess.front()].begun;
+      for (const std::size_t index : guess) {
+        all[index].begun = first;
+        all[index].is_out_of_turn = true;
+      }
+    }
   }
   void answer(Fields& fields, bool good) {
     History::Write& write = answered_write(sending(client(fields), fields), fields);
@@ -257,7 +308,10 @@ class EventReader {
     agree(who, "subscription", type + " " + wanted.name + " of " + wanted.topic, fields);
     out_.history.clients[who].subscription = std::move(wanted);
     out_.history.clients[who].read_committed = true;
-    subscribed_[who] = line_;
+    if (subscribed_.insert_or_assign(who, line_).second) {
+      out_.audit.client_starts.resize(out_.history.clients.size());
+      out_.audit.client_starts[who] = line_ - 1;
+    }
   }
   void receive(Fields& fields) {
     const Sending what = sending(client(fields), fields);
@@ -269,14 +323,25 @@ class EventReader {
                           line_};
     if (fields.has("key")) got.key = fields.text("key");
     got.by_owner = true;  // a client cannot know better
-    received_[what] = out_.history.deliveries.size();
+    received_[what].latest[{got.place.second, got.id}] = out_.history.deliveries.size();
     out_.history.deliveries.push_back(std::move(got));
   }
+  // Without an id, equal values count as acknowledged once all of them are.
   void acknowledge(Fields& fields) {
     const auto found = received_.find(sending(client(fields), fields));
     fields.text("key", "");
     if (found == received_.end()) return fields.fail("This client has not received that value.");
-    out_.history.deliveries[found->second].confirmed = line_;
+    OpenDeliveries& open = found->second;
+    if (fields.has("entry")) {
+      const std::int32_t number = partition(fields);
+      const auto named = open.latest.extract({number, message_id(fields)});
+      if (!named.empty()) out_.history.deliveries[named.mapped()].confirmed = line_;
+    } else if (!open.latest.empty()) {
+      ++open.acknowledgements;
+    }
+    if (open.acknowledgements < open.latest.size()) return;
+    for (const auto& [id, index] : open.latest) out_.history.deliveries[index].confirmed = line_;
+    open = {};
   }
 
   // Its place + 1.
@@ -374,13 +439,14 @@ class EventReader {
   WrittenHistory out_;
   InferredEpochs epochs_{out_.history};
   History::Moment line_ = 0;
-  bool deletes_ = false;                                               // the record of this line
-  std::map<std::uint32_t, History::Moment> subscribed_;                // Pulsar's consumers
-  std::map<Sending, std::size_t> received_;                            // the last delivery
+  bool deletes_ = false;                                 // the record of this line
+  std::map<std::uint32_t, History::Moment> subscribed_;  // Pulsar's consumers
+  std::map<Sending, OpenDeliveries> received_;
   std::map<std::pair<std::uint32_t, std::string>, std::string> told_;  // of clients, by field
   std::map<History::Place, std::int64_t> ends_;                        // behind all records told of until now
   std::map<std::string, std::uint32_t> numbers_;
   std::map<Sending, SendsByKey> under_way_;
+  std::vector<std::vector<std::size_t>> guesses_;
   std::size_t unmatched_answers_ = 0;  // Each has a write besides that of its send.
   std::map<std::pair<std::uint32_t, std::string>, std::uint32_t> transactions_;
   std::map<std::uint32_t, std::string> ends_of_transactions_;
@@ -426,7 +492,10 @@ StatusOr<WrittenHistory> read_history(std::istream& input) {
 std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written,
                                            std::set<clients::AnomalyKind>* ambiguous) {
   const clients::Findings found = check_with_each_reader(written.history, written);
-  if (ambiguous != nullptr) *ambiguous = found.ambiguous();
+  if (ambiguous != nullptr) {
+    *ambiguous = found.ambiguous();
+    ambiguous->insert(written.ambiguous.begin(), written.ambiguous.end());
+  }
   std::vector<clients::Anomaly> all = found.anomalies();
   if (all.empty()) return all;
   std::vector<clients::Anomaly> unexplained = all;

@@ -15,6 +15,7 @@ struct WrittenHistory {
   std::vector<std::uint32_t> read_all;  // clients that say so; the audit has room for one of each isolation
   // How many records were sent. In `history`, one whose partition is unknown stands wherever it may matter.
   std::size_t sends = 0;
+  std::set<clients::AnomalyKind> ambiguous;  // Equal values have kept the reader from matching some events.
 };
 
 // The newest format that this release reads. A history without a `format_version` has format 1.

@@ -262,7 +262,7 @@ class Player {
     JudgeOptions options;
     options.patience_ns = step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns;
     options.allows_zombie = json_access::flag_at(step.call, "allow_zombie");
-    options.ends_run = &step == &scenario_.steps.back();
+    options.ends_run = options.takes_over = &step == &scenario_.steps.back();
     options.longest_delay_ns = longest_delay_ns_;
     if (const cluster::json::value* const fields = step.call.if_contains("keep_down")) {
       const StatusOr<Minority> down = read_minority(*fields, cluster_.options());

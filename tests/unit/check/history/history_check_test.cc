@@ -246,7 +246,8 @@ TEST_CASE("what must never be seen is named") {
       CHECK(story.kinds().empty());
     }
     SECTION("unless the group may have forgotten what was committed") {
-      story.audit.offsets_expire_from = 0;
+      const History::Commit& first = story.history.commits.front();
+      story.audit.offset_deletions[{story.history.clients[first.client].group, first.place}].push_back({});
       CHECK(story.kinds().empty());
     }
     SECTION("unless somebody said where to go on") {

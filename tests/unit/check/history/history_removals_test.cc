@@ -27,7 +27,8 @@ struct CompactedLog : test::HistoryBuilder {
   }
   void keep_tombstones() {
     audit.cleaners["t"].delete_retention_ms = 1000;
-    audit.duration_ms = 999;
+    audit.times.note(0, 0);
+    audit.times.note(1, 999);
   }
 };
 
@@ -153,6 +154,21 @@ TEST_CASE("a tombstone in the final log may be skipped only if another replica c
     log.audit.log_kind = LogKind::unknown;
   }
   CHECK(log.kinds() == "skipped");
+}
+
+TEST_CASE("a tombstone expires by its own age at the read, however long the run is") {
+  CompactedLog log(LogKind::replicated);
+  const std::int64_t age_ms = GENERATE(999, 1000);
+  log.audit.cleaners["t"].delete_retention_ms = 1;
+  log.audit.times.note(0, 0);
+  log.audit.times.note(0, 50'000);
+  log.surround("k", "");
+  log.reads(log.kMember, {0, 2});
+  log.audit.times.note(log.history.last, 50'000 + age_ms);
+  log.audit.cleaners["t"].earlier_ms[++log.history.last] = 1000;
+  log.reads(log.kAudit, {0, 1, 2});
+  log.audit.times.note(log.history.last, 900'000);
+  CHECK(log.kinds() == (age_ms < 1000 ? "skipped" : ""));
 }
 
 TEST_CASE("a send without a response may have replaced a record, unless the final log shows otherwise") {

@@ -101,6 +101,22 @@ TEST_CASE("the judge requires the records of a topic that was deleted and create
   CHECK(play_sabotaged(text, "").gaps == std::set{Gap::changed_topic});
 }
 
+TEST_CASE("a refused request permits no later removal") {
+  const std::string begin = R"(step { add_client { name: "admin" kafka_admin {} } })";
+  const std::string creates = R"(step { create_topic { name: "t" partitions: 1 } })" + kSendsThree;
+  const std::string end = "step { advance { ms: 7 } }";
+  require_found_only_with(kSecretClearing,
+                          begin + creates + R"(
+    step { delete_records { client: "admin" topic: "t" offset: 9 } expect { error: "OFFSET_OUT_OF_RANGE" } })" +
+                              end,
+                          "permits 'a'");
+  require_found_only_with(kSecretDeletion,
+                          begin + R"(
+    step { delete_topic { client: "admin" name: "t" } expect { error: "UNKNOWN_TOPIC_OR_PARTITION" } })" +
+                              creates + end,
+                          "no request and no policy");
+}
+
 TEST_CASE("a later request explains no earlier removal") {
   const std::string begin =
       R"(step { create_topic { name: "t" partitions: 1 } })" + kSendsThree + "step { advance { ms: 7 } }";

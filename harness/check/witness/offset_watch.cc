@@ -1,0 +1,71 @@
+#include "harness/check/witness/offset_watch.h"
+
+#include <algorithm>
+
+#include "sim/kafka/faults/request_names.h"
+#include "sim/kafka/wire/messages/group_admin.h"
+#include "sim/kafka/wire/messages/offsets.h"
+
+namespace wt::harness::check {
+
+using clients::Fate;
+using clients::History;
+
+void OffsetWatch::see_request(const kafka::RequestContext& request, std::int64_t now_ms) {
+  constexpr std::int16_t kJoinGroupKey = 11;
+  const auto& body = request.request.body;
+  if (const auto* const commit = body.get<kafka::OffsetCommitRequest>()) {
+    see_commit(request, commit->group_id, commit->generation_id_or_member_epoch > 0, now_ms);
+  } else if (const auto* const groups = body.get<kafka::DeleteGroupsRequest>()) {
+    for (const std::string& group : groups->groups_names) see_deletion(request, group, {});
+  } else if (const auto* const offsets = body.get<kafka::OffsetDeleteRequest>()) {
+    for (const auto& one : kafka::names_in(request).partitions)
+      see_deletion(request, offsets->group_id, {one.topic, one.partition});
+  } else if (request.request.api->key == kJoinGroupKey) {
+    for (const std::string& group : kafka::names_in(request).groups) joined_ms_.try_emplace(group, now_ms);
+  }
+}
+
+void OffsetWatch::see_commit(const kafka::RequestContext& request, const std::string& group,
+                             bool is_of_member, std::int64_t now_ms) {
+  const History::Moment at = *commits_[group].insert(++history_.last).first;
+  requests_.follow(request, "", {"", clients::kEveryPartition},
+                   [this, group, at, is_of_member, now_ms](Fate fate) {
+                     if (fate == Fate::refused) commits_[group].erase(at);
+                     const auto joined = joined_ms_.find(group);
+                     if (fate == Fate::done && is_of_member && joined != joined_ms_.end())
+                       joined->second = now_ms;
+                   });
+}
+
+void OffsetWatch::see_deletion(const kafka::RequestContext& request, const std::string& group,
+                               const History::Place& place) {
+  auto& all = audit_.offset_deletions[{group, place}];
+  const std::size_t index = all.size();
+  all.push_back({++history_.last});
+  requests_.follow(request, group, place, [this, &all, index](Fate fate) {
+    if (fate != Fate::unknown) all[index].spares_from = fate == Fate::refused ? 0 : ++history_.last;
+  });
+}
+
+// As in Kafka, all offsets of an empty classic group are as old as its emptiness. Any other one is as old as
+// its commit.
+void OffsetWatch::see_expiry(const std::string& group, const History::Place& place, std::int64_t now_ms) {
+  const History::Moment now = ++history_.last;
+  const auto joined = joined_ms_.find(group);
+  const bool may_take_all = joined != joined_ms_.end() && now_ms - joined->second >= retention_ms_;
+  audit_.offset_deletions[{group, place}].push_back(
+      {now, may_take_all ? now : std::min(now, audit_.times.first_after(now_ms - retention_ms_)), true});
+}
+
+void OffsetWatch::settle_refused_commits() {
+  for (History::OffsetWrite& write : history_.offset_writes) {
+    History::Commit& commit = write.commit;
+    if (write.transaction != 0 || commit.fate != Fate::unknown || commit.comes_late || commit.ended == 0)
+      continue;
+    const std::set<History::Moment>& arrivals = commits_[write.group];
+    if (arrivals.lower_bound(commit.begun) == arrivals.lower_bound(commit.ended)) commit.fate = Fate::refused;
+  }
+}
+
+}  // namespace wt::harness::check

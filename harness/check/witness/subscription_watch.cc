@@ -1,0 +1,94 @@
+#include "harness/check/witness/subscription_watch.h"
+
+#include <algorithm>
+
+#include "sim/pulsar/subscriptions/subscription.h"
+
+namespace wt::harness::check {
+namespace {
+
+clients::History::Place place_of(const broker::Partition& leader) {
+  return {leader.identity().topic, leader.identity().index};
+}
+
+}  // namespace
+
+void SubscriptionWatch::see_delivery(const broker::Partition& leader,
+                                     const pulsar::Subscription& subscription, std::int64_t ordinal) {
+  const Key key(place_of(leader), subscription.name());
+  last_deliveries_[key] = {leader.leader_epoch(), to_ms(leader.kernel().now())};
+  if (!settings_.is_rightful(leader)) late_deliveries_.emplace(std::pair(key, ordinal), history_.last);
+}
+
+void SubscriptionWatch::attribute() {
+  for (clients::History::Delivery& one : history_.deliveries) {
+    const auto& subscription = history_.clients[one.client].subscription;
+    if (one.by_owner || !subscription) continue;
+    const auto [first, end] = late_deliveries_.equal_range({{one.place, subscription->name}, one.id.first});
+    one.by_owner = std::none_of(
+        first, end, [&one](const auto& late) { return one.asked <= late.second && late.second < one.seen; });
+  }
+}
+
+bool SubscriptionWatch::has_outlived(const broker::Partition& leader, std::int64_t ordinal) const {
+  const std::optional<std::int64_t> limit_ms = settings_.expiry_of(leader.identity().topic).message_ms;
+  const auto all = appends_.all().find(place_of(leader));
+  if (!limit_ms || all == appends_.all().end()) return false;
+  // Any attempt with this ordinal may be the one that was stored.
+  bool is_known = false;
+  for (const Append& one : all->second) {
+    if (ordinal < one.header.base_ordinal ||
+        ordinal >= one.header.base_ordinal + one.header.pulsar_ordinal_count)
+      continue;
+    if (one.sends == 0 || to_ms(leader.kernel().now()) - one.oldest_ms >= *limit_ms) return true;
+    is_known = true;
+  }
+  return !is_known;
+}
+
+// Only the broker that has served a consumer is sure to know when it left.
+bool SubscriptionWatch::has_been_idle(const broker::Partition& leader,
+                                      const pulsar::Subscription& subscription) const {
+  const std::optional<std::int64_t> limit_ms = settings_.expiry_of(leader.identity().topic).subscription_ms;
+  if (!limit_ms || !subscription.consumers().empty()) return false;
+  const auto last = last_deliveries_.find({place_of(leader), subscription.name()});
+  return last == last_deliveries_.end() || last->second.first != leader.leader_epoch() ||
+         to_ms(leader.kernel().now()) - last->second.second >= *limit_ms;
+}
+
+void SubscriptionWatch::note_passed(const broker::Partition& leader,
+                                    const pulsar::Subscription& subscription) {
+  const clients::History::Place place = place_of(leader);
+  const auto [passed, is_first] =
+      audit_.passed.try_emplace({subscription.name(), place}, clients::Audit::Passed{history_.last + 1});
+  const auto trims = audit_.trims.find(place);
+  const auto all = appends_.all().find(place);
+  // After an earlier trim, nobody knows where the subscription began.
+  if (!is_first || all == appends_.all().end() ||
+      (trims != audit_.trims.end() && trims->second.begin()->first < history_.last))
+    return;
+  for (const Append& one : all->second) {
+    bool is_passed = one.is_stored && one.topic_id == leader.identity().topic_id;
+    for (std::int64_t ordinal = one.header.base_ordinal; is_passed && ordinal < one.header.next_ordinal();
+         ++ordinal)
+      is_passed = subscription.shared_cursor()->acks().is_acked(ordinal);
+    for (std::uint32_t i = 0; is_passed && i < one.sends; ++i)
+      passed->second.sends.insert(one.first_send + i);
+  }
+}
+
+void SubscriptionWatch::see_move(const broker::Partition& leader, const pulsar::Subscription& subscription,
+                                 const CursorMove& move) {
+  if (move.cause == CursorMove::Cause::seek || (move.cause == CursorMove::Cause::trim && move.to > 0))
+    return note_passed(leader, subscription);
+  const bool has_expired =
+      move.cause == CursorMove::Cause::time_to_live
+          ? move.to > subscription.shared_cursor()->acks().mark() && has_outlived(leader, move.to - 1)
+          : move.cause == CursorMove::Cause::inactivity && has_been_idle(leader, subscription);
+  if (has_expired)
+    excuses_.see_moved_subscription(clients::Gap::intervention,
+                                    "a policy has let '" + subscription.name() + "' or its messages expire",
+                                    place_of(leader), subscription.name());
+}
+
+}  // namespace wt::harness::check

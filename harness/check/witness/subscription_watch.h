@@ -1,0 +1,46 @@
+// Follows what brokers do to Pulsar's subscriptions: who delivers a message, and what a timer removes.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "harness/check/witness/settings_watch.h"
+
+namespace wt::harness::check {
+
+class SubscriptionWatch {
+ public:
+  // All must outlive it.
+  SubscriptionWatch(clients::History& history, clients::Audit& audit, const AppendLog& appends,
+                    const SettingsWatch& settings, ExcuseWatch& excuses)
+      : history_(history), audit_(audit), appends_(appends), settings_(settings), excuses_(excuses) {}
+
+  void see_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
+                    std::int64_t ordinal);
+  // An expiry becomes an excuse only if its subject is old enough.
+  void see_move(const broker::Partition& leader, const pulsar::Subscription& subscription,
+                const CursorMove& move);
+  // Sets `Delivery::by_owner` unless a former owner may have sent the message.
+  void attribute();
+
+ private:
+  using Key = std::pair<clients::History::Place, std::string>;
+
+  void note_passed(const broker::Partition& leader, const pulsar::Subscription& subscription);
+  bool has_outlived(const broker::Partition& leader, std::int64_t ordinal) const;
+  bool has_been_idle(const broker::Partition& leader, const pulsar::Subscription& subscription) const;
+
+  clients::History& history_;
+  clients::Audit& audit_;
+  const AppendLog& appends_;
+  const SettingsWatch& settings_;
+  ExcuseWatch& excuses_;
+  // What former owners have sent, by subscription and ordinal.
+  std::multimap<std::pair<Key, std::int64_t>, clients::History::Moment> late_deliveries_;
+  // The leader epoch and the time of each subscription's last delivery.
+  std::map<Key, std::pair<std::int32_t, std::int64_t>> last_deliveries_;
+};
+
+}  // namespace wt::harness::check
