@@ -335,6 +335,7 @@ void sum_up(const FuzzArguments& arguments, const fuzzer::Report& report, std::u
     out["judged_in_part"] = report.judged_in_part;
     out["gaps"] = json::object(gaps.begin(), gaps.end());
     out["coincidences"] = json::object(report.coincidences.begin(), report.coincidences.end());
+    out["takeovers"] = json::object(report.takeovers.begin(), report.takeovers.end());
     out["probes"] = Probe::all().size();
     json::array& unreached = out["unreached_probes"].emplace_array();
     for (const std::string_view name : report.unreached_probes)
@@ -359,7 +360,7 @@ void sum_up(const FuzzArguments& arguments, const fuzzer::Report& report, std::u
   if (!arguments.workload.empty()) return;
   print_probes(Probe::all().size(),
                std::vector<std::string>(report.unreached_probes.begin(), report.unreached_probes.end()));
-  print_coincidences(report.coincidences.size());
+  print_pairs(report.coincidences.size(), report.takeovers.size());
 }
 
 // So end containers whose machine is wanted for something else. Anything up to 7 would mean that this part is
@@ -393,10 +394,14 @@ void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
   }
 }
 
-void print_coincidences(std::size_t pairs) {
-  if (pairs == 0) return;
-  std::fprintf(stderr, "%s of an unfinished operation and a fault or command on its partition %s reached\n",
-               counted(static_cast<std::int64_t>(pairs), "pair").c_str(), pairs == 1 ? "was" : "were");
+void print_pairs(std::size_t coincidences, std::size_t takeovers) {
+  for (const auto& [pairs, parts] :
+       {std::pair(coincidences, "an unfinished operation and a fault or command on its partition"),
+        std::pair(takeovers, "a command and a takeover by another client or leader")}) {
+    if (pairs == 0) continue;
+    std::fprintf(stderr, "%s of %s %s reached\n", counted(static_cast<std::int64_t>(pairs), "pair").c_str(),
+                 parts, pairs == 1 ? "was" : "were");
+  }
 }
 
 void print_probes(std::size_t probes, const std::vector<std::string>& unreached) {

@@ -17,6 +17,6 @@ void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
 
 // These print the last lines of a search or a merge on standard error.
 void print_probes(std::size_t probes, const std::vector<std::string>& unreached);
-void print_coincidences(std::size_t pairs);
+void print_pairs(std::size_t coincidences, std::size_t takeovers);
 
 }  // namespace wt::harness::cli

@@ -53,7 +53,7 @@ bool are_gaps_possible(const json::object& summary) {
               return is_possible(one.value());
             }));
   };
-  return are_possible("gaps") && are_possible("coincidences") &&
+  return are_possible("gaps") && are_possible("coincidences") && are_possible("takeovers") &&
          (!summary.contains("gaps") || is_possible(json_access::member(summary, "judged_in_part")));
 }
 
@@ -269,7 +269,7 @@ class Merger {
     if (result->contains("planned") && result->contains("runs")) {
       if (!has_counts(*result)) return "The summary line has a count that is missing or not a whole number.";
       if (!are_gaps_possible(*result))
-        return "The summary line has an impossible count of partly judged runs or of coincidences.";
+        return "The summary line has an impossible count of partly judged runs, coincidences or takeovers.";
       add_part(*result);
       ended = true;
     } else if (!text_at(*result, "kind").empty() && !text_at(*result, "check").empty()) {
@@ -351,6 +351,7 @@ int merge_parts(const FuzzArguments& arguments) {
   const std::vector<std::string> missing = merger.missing();
   const MergedGaps gaps = merger.gaps();
   const std::map<std::string, std::uint64_t> coincidences = merger.sums_of("coincidences");
+  const std::map<std::string, std::uint64_t> takeovers = merger.sums_of("takeovers");
   const MergedProbes& probes = merger.probes();
   const bool has_probes = probes.are_known() && merger.versions().size() <= 1;
   if (!has_probes && probes.are_reported())
@@ -364,6 +365,7 @@ int merge_parts(const FuzzArguments& arguments) {
     out["judged_in_part"] = gaps.judged_in_part;
     out["gaps"] = json::object(gaps.runs_by_gap.begin(), gaps.runs_by_gap.end());
     out["coincidences"] = json::object(coincidences.begin(), coincidences.end());
+    out["takeovers"] = json::object(takeovers.begin(), takeovers.end());
     if (gaps.uncounted_runs > 0) out["uncounted_runs"] = gaps.uncounted_runs;
     if (has_probes) {
       out["probes"] = probes.count();
@@ -380,7 +382,7 @@ int merge_parts(const FuzzArguments& arguments) {
                   counted(static_cast<std::int64_t>(gaps.uncounted_runs), "run").c_str());
     for (const std::string& part : missing) std::printf("MISSING  %s\n", part.c_str());
     if (has_probes) print_probes(probes.count(), probes.unreached());
-    print_coincidences(coincidences.size());
+    print_pairs(coincidences.size(), takeovers.size());
   }
   return missing.empty() ? code : std::max(code, kExitDamaged);
 }

@@ -65,6 +65,12 @@ class Gaps(unittest.TestCase):
                          {"a": 2, "b": 1})
         self.assertIn("2 pairs of an unfinished operation", on_file(parts, "fuzz", "--merge").stderr)
 
+    def test_a_merge_adds_the_takeovers(self):
+        parts = [shard(0, takeovers={"seek leader": 1}), shard(1, takeovers={"seek leader": 1, "commit client": 1})]
+        self.assertEqual(json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout)["takeovers"],
+                         {"seek leader": 2, "commit client": 1})
+        self.assertIn("2 pairs of a command and a takeover", on_file(parts, "fuzz", "--merge").stderr)
+
     def test_a_part_that_two_releases_have_run_counts_once(self):
         def times_with(label):
             found = {"kind": "unsafe", "check": "history.lost", "times": 2, "steps": 4}
@@ -76,7 +82,7 @@ class Gaps(unittest.TestCase):
         self.assertEqual(times_with("occurrence 2"), 4)
 
     def test_a_merge_refuses_impossible_counts(self):
-        for counts in ({"coincidences": 1}, {"coincidences": {"a": 2}},
+        for counts in ({"coincidences": 1}, {"coincidences": {"a": 2}}, {"takeovers": {"a": 2}},
                        {"judged_in_part": 2, "gaps": {}}, {"judged_in_part": 1, "gaps": {"zombie": "x"}}):
             done = on_file([shard(0, **counts), shard(1)], "fuzz", "--merge")
             self.assertEqual(done.returncode, 4)

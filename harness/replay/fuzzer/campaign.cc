@@ -44,6 +44,7 @@ object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   if (played.disrupted && !fails) out["disrupted"] = true;
   if (played.has_excused) out["excused"] = true;
   out["coincidences"] = array(played.coincidences.begin(), played.coincidences.end());
+  out["takeovers"] = array(played.takeovers.begin(), played.takeovers.end());
   array& gaps = out["gaps"].emplace_array();
   for (const scenario::Gap gap : played.gaps) gaps.emplace_back(static_cast<int>(gap));
   if (played.hash != hash_again) {
@@ -85,6 +86,8 @@ class Collector {
       report_.unreached_probes.erase(cluster::view(name.as_string()));
     for (const auto& pair : told.at("coincidences").as_array())
       ++report_.coincidences[std::string(cluster::view(pair.as_string()))];
+    for (const auto& pair : told.at("takeovers").as_array())
+      ++report_.takeovers[std::string(cluster::view(pair.as_string()))];
     if (told.contains("disrupted")) ++report_.disrupted;
     if (const array& gaps = told.at("gaps").as_array(); !gaps.empty() && !told.contains("kind")) {
       if (told.contains("excused")) ++report_.judged_in_part;

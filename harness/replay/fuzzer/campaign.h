@@ -62,6 +62,7 @@ struct Report {
   std::uint64_t judged_in_part = 0;  // These runs have passed only because a gap excused an anomaly.
   std::map<scenario::Gap, std::uint64_t> gaps;
   std::map<std::string, std::uint64_t> coincidences;  // How many runs have reached each pair.
+  std::map<std::string, std::uint64_t> takeovers;     // The same for a command and a takeover after it.
   std::vector<Failure> failures;
   ProbeNames unreached_probes = Probe::all();
 };

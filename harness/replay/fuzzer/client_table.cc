@@ -513,6 +513,11 @@ void take_step(Draft& draft, DrawnClient& client) {
   continue_round(draft, client, 1);
 }
 
+void finish_round(Draft& draft, DrawnClient& client) {
+  take_step(draft, client);
+  continue_round(draft, client, std::ssize(client.unfinished));
+}
+
 void finish_clients(Draft& draft) {
   for (DrawnClient& client : draft.clients) {
     take_turn(draft, client);

@@ -71,6 +71,13 @@ Trial drawn_trial(std::uint64_t seed, bool is_replicated) {
     add_act(draft);
     if (left > 1) add_waiting_rules(draft);
   }
+  // These have a stream of their own, so a change of their tables leaves the earlier steps of each seed
+  // alone.
+  RandomStream late(fold64(hash_text(is_replicated ? "campaign.replicated.late" : "campaign.late"), seed));
+  std::swap(draft.random, late);
+  for (std::int64_t left = draft.one_in(3) ? draft.between(1, 3) : 0; left > 0; --left) add_takeover(draft);
+  if (draft.one_in(8)) let_timers_fire(draft);
+  std::swap(draft.random, late);
   finish_clients(draft);
   add_judge(draft);
   erase_flawed_steps(draft.plan);

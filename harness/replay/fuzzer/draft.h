@@ -147,6 +147,8 @@ void take_turn(Draft& draft, DrawnClient& client);
 void take_step(Draft& draft, DrawnClient& client);
 // The new client has the group, the transactional id or the subscription of the other.
 void add_successor(Draft& draft, const DrawnClient& other, void (*begin)(Draft&, DrawnClient&) = take_turn);
+// The client does the rest of its round, or a whole one.
+void finish_round(Draft& draft, DrawnClient& client);
 void finish_clients(Draft& draft);
 
 // request_table.cc: these return one call.
@@ -168,5 +170,11 @@ void let_clients_work(Draft& draft);
 
 // coincidence_table.cc
 void add_coincidence(Draft& draft);
+
+// takeover_table.cc: a command, and then another client or leader that must keep its effect.
+void add_takeover(Draft& draft);
+
+// timer_table.cc: shortens some of the timers that delete state, and waits for them.
+void let_timers_fire(Draft& draft);
 
 }  // namespace wt::harness::fuzzer

@@ -11,6 +11,7 @@
 #include "harness/check/judge/damage_watch.h"
 #include "harness/check/judge/judge.h"
 #include "harness/check/judge/replica_checks.h"
+#include "harness/check/judge/takeovers.h"
 #include "harness/check/witness/witness.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/runner/waiting_report.h"
@@ -269,6 +270,7 @@ class Player {
       if (!down.ok()) return miss(step, std::string(message_of(down.status())), "invalid_argument");
       options.keep_down = *down;
     }
+    played_.takeovers = find_takeovers(history_, witness_->known());
     Judgement judgement = judge(stage_, history_, *witness_, options);
     played_.has_excused = played_.has_excused || judgement.has_excused;
     for (const auto& [gap, sentence] : judgement.left_out) {

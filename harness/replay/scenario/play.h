@@ -36,8 +36,9 @@ struct Played {
   std::set<Gap> gaps;
   // Each names a point at which an operation was held, and a step that struck its partition meanwhile.
   std::set<std::string> coincidences;
-  bool has_excused = false;  // One of the gaps has hidden an anomaly, a stall or a failed step.
-  bool disrupted = false;    // A step has failed after a rule with `may_disrupt` had acted.
+  std::set<std::string> takeovers;  // As find_takeovers() names them, up to the last judge.
+  bool has_excused = false;         // One of the gaps has hidden an anomaly, a stall or a failed step.
+  bool disrupted = false;           // A step has failed after a rule with `may_disrupt` had acted.
   std::map<std::string, std::uint64_t> hits;    // of rules, by the names of their steps
   std::map<std::string, std::uint64_t> passes;  // These matched the filters of those rules, hit or not.
   std::string last_events;                      // of a run that did not end well
