@@ -42,6 +42,9 @@ elseif(NOT CMAKE_BUILD_TYPE)
 endif()
 set(WT_HOT_SOURCES "")
 set(WT_HOT_OPTIMISATION -O1)
+if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND NOT WT_SANITIZE)
+  set(WT_HOT_OPTIMISATION -O2)  # Unlike g++, it takes hardly longer for that.
+endif()
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   # g++ stops inlining when a unit has grown by 40%, which a batch of sources soon has.
   set(WT_HOT_OPTIMISATION -O3 $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200>)

@@ -110,6 +110,7 @@ function(wt_library name)
     target_link_libraries(wt_${name}_hot PRIVATE ${A_DEPS} ${A_LINK} absl::status absl::statusor)
     # The linker keeps the first copy of a template that it meets, and it meets objects before archives.
     target_link_libraries(wt_${name} INTERFACE $<TARGET_OBJECTS:wt_${name}_hot>)
+    set_property(GLOBAL APPEND PROPERTY WT_HOT_OBJECTS $<TARGET_OBJECTS:wt_${name}_hot>)
   endif()
 endfunction()
 

@@ -48,10 +48,13 @@ if(WIN32)
 endif()
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 
-# Its objects and not its archive: what comes from archives is hidden (--exclude-libs).
-add_library(wavetank_shared SHARED $<TARGET_OBJECTS:wt_embed>)
-set_target_properties(wavetank_shared PROPERTIES LINKER_LANGUAGE CXX)
-target_link_libraries(wavetank_shared PRIVATE wt_embed)
+# Its objects and not its archive: what comes from archives is hidden (--exclude-libs). They follow the optimised
+# objects, whose copies of templates the linker must meet first. A target's own sources would precede those.
+get_property(library_parts GLOBAL PROPERTY WT_HOT_OBJECTS)
+list(APPEND library_parts $<TARGET_OBJECTS:wt_embed> wt_embed)
+file(CONFIGURE OUTPUT library.cc CONTENT "// CMake needs a source for each target.\n")
+add_library(wavetank_shared SHARED ${CMAKE_CURRENT_BINARY_DIR}/library.cc)
+target_link_libraries(wavetank_shared PRIVATE ${library_parts})
 wt_install_public(wavetank_shared wavetank)
 add_library(wavetank::wavetank ALIAS wavetank_shared)
 add_library(wavetank::c ALIAS wavetank_shared_c)
@@ -115,9 +118,8 @@ if(WT_LINKS_PORTABLE_PROGRAM)
   wt_link_portably(wavetank_portable)
 endif()
 if(WT_LINKS_PORTABLE_LIBRARY)
-  add_library(wavetank_portable_library SHARED EXCLUDE_FROM_ALL $<TARGET_OBJECTS:wt_embed>
-              cli/program/portable/library_stand_ins.cc)
-  target_link_libraries(wavetank_portable_library PRIVATE wt_embed)
+  add_library(wavetank_portable_library SHARED EXCLUDE_FROM_ALL cli/program/portable/library_stand_ins.cc)
+  target_link_libraries(wavetank_portable_library PRIVATE ${library_parts})
   set_target_properties(wavetank_portable_library PROPERTIES
     LIBRARY_OUTPUT_DIRECTORY portable INSTALL_RPATH "$ORIGIN/wavetank" BUILD_WITH_INSTALL_RPATH ON)
   wt_install_public(wavetank_portable_library wavetank_portable EXCLUDE_FROM_ALL)

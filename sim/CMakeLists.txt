@@ -9,6 +9,9 @@ set_source_files_properties(faults/points.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSI
 wt_library(core FOLDERS kernel faults formats network metadata objects ledgers
            ${crypto} absl::flat_hash_map PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 ${WT_SNAPPY} ZLIB::ZLIB)
+if(WT_HOT_SOURCES AND CMAKE_BUILD_TYPE STREQUAL Dev)
+  target_sources(wt_core_hot PRIVATE ${wavetank_SOURCE_DIR}/cmake/hot_templates.cc)
+endif()
 wt_library(broker FOLDERS config stream controller broker DEPS core)
 wt_library(kafka FOLDERS kafka DEPS broker LINK ${WT_RE2})
 wt_library(registry FOLDERS registry DEPS broker LINK ${WT_RE2})

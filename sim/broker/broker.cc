@@ -130,17 +130,21 @@ void Broker::on_metadata(const controller::ImagePtr& before, const controller::I
 
 void Broker::update_topic(const controller::MetadataImage& image, const controller::TopicState* before,
                           const controller::TopicState& topic) {
+  std::optional<PartitionSettings> settings;
   for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
     const auto at = static_cast<std::size_t>(number);
     const bool changed = before == nullptr || number >= before->partition_count() ||
                          !(before->partitions[at] == topic.partitions[at]);
-    if (changed) update_partition(image, topic, number);
+    if (changed) update_partition(image, topic, number, settings);
   }
   if (before != nullptr && before->properties != topic.properties) update_settings(image, topic);
 }
 
 void Broker::update_partition(const controller::MetadataImage& image, const controller::TopicState& topic,
-                              std::int32_t number) {
+                              std::int32_t number, std::optional<PartitionSettings>& of_topic) {
+  const auto settings = [&]() -> const PartitionSettings& {
+    return of_topic ? *of_topic : of_topic.emplace(settings_of(image, topic));
+  };
   const controller::PartitionState& state = *topic.partition(number);
   const Key key{topic.topic_id, number};
   auto mine = partitions_.find(key);
@@ -154,9 +158,8 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     return;
   }
   if (mine == partitions_.end() && log_store_ != nullptr) {
-    const PartitionSettings settings = settings_of(image, topic);
     mine = partitions_
-               .emplace(key, log_store_->make(topic, {topic.name, number, id(), topic.topic_id}, settings))
+               .emplace(key, log_store_->make(topic, {topic.name, number, id(), topic.topic_id}, settings()))
                .first;
   }
   if (mine == partitions_.end()) {
@@ -168,7 +171,7 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     auto log = std::make_unique<SharedLog>(*storage_, stream_key(topic.topic_id, number), topic.name,
                                            controller::storage_profile_of(image, topic.name));
     auto partition = std::make_shared<Partition>(process_, rules_, std::move(identity), std::move(log));
-    partition->set_settings(settings_of(image, topic));
+    partition->set_settings(settings());
     if (const auto snapshot = options_.snapshots.extract(key)) partition->set_snapshot(snapshot.mapped());
     mine = partitions_.emplace(key, std::move(partition)).first;
   }
@@ -177,7 +180,7 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     mine->second->set_in_sync(state.isr.size(), state.replicas.size());
   } else if (state.leader == id() && !state.elr.empty()) {
     // One snapshot may bring both a smaller ISR and the higher minimum on which its ELR relies.
-    mine->second->set_settings(settings_of(image, topic));
+    mine->second->set_settings(settings());
   }
   if (state.leader == id()) {
     mine->second->become_leader(state.leader_epoch);

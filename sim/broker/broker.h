@@ -122,8 +122,9 @@ class Broker final : public ProcessPart, public controller::MetadataListener {
   // `before` is null for a new topic.
   void update_topic(const controller::MetadataImage& image, const controller::TopicState* before,
                     const controller::TopicState& topic);
+  // `of_topic` keeps the topic's settings for its other partitions, once one has needed them.
   void update_partition(const controller::MetadataImage& image, const controller::TopicState& topic,
-                        std::int32_t number);
+                        std::int32_t number, std::optional<PartitionSettings>& of_topic);
   void update_settings(const controller::MetadataImage& image, const controller::TopicState& topic);
   PartitionSettings settings_of(const controller::MetadataImage& image,
                                 const controller::TopicState& topic) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::metadata {
@@ -77,8 +78,8 @@ Status MetadataStore::check(const WriteRequest& request, Found& found) {
       version = operations[before].kind == OperationKind::put ? revision_ + 1 : kAbsent;
     }
     if (!agrees(operation.expected, version)) {
-      return make_status(StatusCode::kAborted, operation.key + " has version " + std::to_string(version) +
-                                                   ", not " + std::to_string(operation.expected));
+      return make_status(StatusCode::kAborted,
+                         absl::StrCat(operation.key, " has version ", version, ", not ", operation.expected));
     }
   }
   return ok_status();

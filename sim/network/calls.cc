@@ -13,7 +13,7 @@ bool is_refused_by_rule(const Status& status) {
 }
 
 // A request on its way.
-struct Calls::Request {
+struct Calls::Request : Pooled {
   NodeId from = 0;
   NodeId to = 0;
   CallId id = 0;
@@ -143,7 +143,7 @@ Task<StatusOr<BodyPtr>> Calls::call(Process& caller, const CallOptions& options,
   waiting.awaiter = &answer;
   pending_.insert(id, waiting);
   if (sends) {
-    Request sent{options.from, options.to, id, lose_answer, std::move(request)};
+    Request sent{{}, options.from, options.to, id, lose_answer, std::move(request)};
     // Over a clear link it is there already; what answers is an event of its own, after this frame waits.
     const bool reaches_process =
         served != served_.end() && kernel_.process(served->second.process) != nullptr;
@@ -212,8 +212,13 @@ void Calls::send_answer(NodeId from, NodeId to, CallId id, StatusOr<BodyPtr> ans
     finish(id, std::move(answer));
     return;
   }
+  struct Answer : Pooled {
+    CallId id = 0;
+    StatusOr<BodyPtr> body;
+  };
+  auto parcel = std::make_unique<Answer>(Answer{{}, id, std::move(answer)});
   links_.transmit(from, to, "network.answer"_label, Links::WhenBlocked::drop,
-                  [this, id, answer = std::move(answer)]() mutable { finish(id, std::move(answer)); });
+                  [this, parcel = std::move(parcel)] { finish(parcel->id, std::move(parcel->body)); });
 }
 
 void Calls::finish(CallId id, StatusOr<BodyPtr> answer) {

@@ -16,6 +16,7 @@
 #include <memory>
 
 #include "sim/faults/rules.h"
+#include "sim/kernel/frame_pool.h"
 #include "sim/kernel/lookup_map.h"
 #include "sim/kernel/status.h"
 #include "sim/kernel/task.h"
@@ -24,7 +25,7 @@
 namespace wt {
 
 // Base of requests and answers. It says itself what it carries: message_cast below costs one comparison.
-class MessageBody {
+class MessageBody : public Pooled {
  public:
   MessageBody(const MessageBody&) = delete;
   MessageBody& operator=(const MessageBody&) = delete;

@@ -52,14 +52,19 @@ void add_attempt(std::string& text, const AppendAttemptId& attempt) {
   add_hex<kSequenceDigits>(text, attempt.sequence);
 }
 
-std::string partition_key(std::string_view cluster_id, char kind, const PartitionKey& key) {
-  std::string text;
-  text.reserve(cluster_id.size() + 3 + 40);
-  text.append(cluster_id).append({'/', kind, '/'});
-  add_hex<16>(text, key.topic.high());
-  add_hex<16>(text, key.topic.low());
-  add_hex<8>(text, static_cast<std::uint32_t>(key.partition));
+// It allocates once, which a copy and an append would do twice.
+std::string joined_key(std::string_view cluster_id, std::string_view rest) {
+  std::string text(cluster_id.size() + rest.size(), '\0');
+  rest.copy(text.data() + cluster_id.copy(text.data(), cluster_id.size()), rest.size());
   return text;
+}
+
+std::string partition_key(std::string_view cluster_id, char kind, const PartitionKey& key) {
+  char rest[3 + 40] = {'/', kind, '/'};
+  write_hex<16>(rest + 3, key.topic.high());
+  write_hex<16>(rest + 3 + 16, key.topic.low());
+  write_hex<8>(rest + 3 + 32, static_cast<std::uint32_t>(key.partition));
+  return joined_key(cluster_id, {rest, sizeof rest});
 }
 
 }  // namespace
@@ -74,7 +79,7 @@ std::string cursor_prefix(std::string_view cluster_id, const PartitionKey& key) 
   return partition_key(cluster_id, 'u', key) + '/';
 }
 std::string next_stream_key(std::string_view cluster_id) {
-  return std::string(cluster_id) + "/n";
+  return joined_key(cluster_id, "/n");
 }
 
 StreamId parse_stream_id(std::string_view text) noexcept {
@@ -107,7 +112,7 @@ std::string end_of(std::string prefix) {
 }
 
 StreamKeys::StreamKeys(std::string_view cluster_id, StreamId stream)
-    : cluster_(std::string(cluster_id) + "/"), stream_(stream) {}
+    : cluster_(joined_key(cluster_id, "/")), stream_(stream) {}
 
 std::string StreamKeys::prefix(char kind) const {
   std::string text;

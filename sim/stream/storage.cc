@@ -40,6 +40,7 @@ metadata::Operations creation(const StorageOptions& options, const OpenRequest& 
   head.lifecycle = Lifecycle::kActive;
   const std::string& cluster = options.cluster_id;
   metadata::Operations operations;
+  operations.reserve(4);
   operations.push_back(metadata::Operation::put(next_stream_key(cluster),
                                                 Slice::copy_of(std::to_string(id + 1)), counter_version));
   operations.push_back(

@@ -17,6 +17,9 @@ add_test(NAME source.module_commands COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DI
 set_tests_properties(source.module_commands PROPERTIES LABELS "source;merge" TIMEOUT 300)
 get_property(portable DIRECTORY ${CMAKE_SOURCE_DIR}/sim PROPERTY BUILDSYSTEM_TARGETS)
 list(APPEND portable wt_session_core)
+if(TARGET wt_session_core_hot)
+  list(APPEND portable wt_session_core_hot)
+endif()
 list(TRANSFORM portable REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
 add_test(NAME source.portable COMMAND_EXPAND_LISTS
          COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/portable.py --openssl $<TARGET_FILE:OpenSSL::Crypto>

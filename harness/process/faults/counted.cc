@@ -12,9 +12,12 @@
 namespace wt::harness::faults {
 namespace {
 
+const char* counted_point(const RequestRow& request) {
+  return request.is_pulsar ? "pulsar.command.received" : "kafka.request.received";
+}
+
 Fault counter_of(const RequestRow& request) {
-  const char* const point = request.is_pulsar ? "pulsar.command.received" : "kafka.request.received";
-  return rule_fault(point, "observe", std::string(request.name)).at(0);
+  return rule_fault(counted_point(request), "observe", std::string(request.name)).at(0);
 }
 
 std::uint64_t passes_of(const Passes& passes, std::string_view api) {
@@ -52,7 +55,7 @@ std::vector<Fault> counters_of(const cluster::ClusterOptions& options) {
     counters.push_back(rule_fault(std::string(point.name), "observe").at(0));
     for (const RequestRow& request : kRequests) {
       // The faults of points cover the lookups.
-      if (request.role != Role::lookup && counter_of(request).point == point.name)
+      if (request.role != Role::lookup && counted_point(request) == point.name)
         counters.push_back(counter_of(request));
     }
   }
