@@ -317,6 +317,7 @@ CommandPhrase describe_command(const object& given) {
   Wording wording(call);
   wording.mention(is_query ? "get" : "do");
   if (!client.empty()) wording.mention("client");
+  wording.mention("partial");  // A poll's result says what it has returned.
 
   std::string what;
   const bool has_phrase = std::ranges::any_of(kPhrases, [&](const Phrase& phrase) {

@@ -4,6 +4,8 @@
 #include <deque>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "harness/core/journal/json_access.h"
 #include "harness/core/timeline/client_troubles.h"
 #include "harness/core/timeline/cluster_events.h"
 #include "harness/core/timeline/cluster_state.h"
@@ -126,6 +128,7 @@ void Timeline::follow_requests() {
 }
 
 void Timeline::give_up_lost() {
+  complete_commands();
   observer_->requests.give_up_lost();
   observer_->pulsar.give_up_lost();
 }
@@ -181,6 +184,7 @@ void Timeline::take_note(std::string_view note) {
 
 // The event is added first, so that it stands before everything that the command causes.
 void Timeline::on_execute(std::string_view request) {
+  complete_commands();
   if (const std::optional<std::int64_t> skipped_ms = skipped_ms_in(request))
     return add_skipped_time(*skipped_ms);
   if (is_campaign_note(request)) return take_note(request);
@@ -212,8 +216,25 @@ void Timeline::on_executed(std::string_view response) {
   if (command_event_ == 0) return;
   if (!failed && cluster::Fields(command).text("do", "") == "reset") forget_troubles();
   // A response that is too long to be parsed here has too much in it for a line of the timeline.
-  if (const StatusOr<cluster::json::object> fields = cluster::parse_object(response); fields.ok())
-    set_outcome(command_event_, describe_outcome(*fields), failed);
+  const StatusOr<cluster::json::object> fields = cluster::parse_object(response);
+  if (!fields.ok()) return;
+  set_outcome(command_event_, describe_outcome(*fields), failed);
+  constexpr std::size_t kMostPending = 1000;
+  if (fields->contains("pending"))
+    pending_events_[json_access::number_at<std::uint64_t>(*fields, "pending")] = command_event_;
+  if (pending_events_.size() > kMostPending) pending_events_.erase(pending_events_.begin());
+}
+
+void Timeline::complete_commands() {
+  std::erase_if(pending_events_, [this](const auto& pending) {
+    if (!simulated_->answered(pending.first)) return false;
+    const StatusOr<cluster::json::object> fields = cluster::parse_object(
+        simulated_->query(absl::StrCat(R"({"get":"operation","id":)", pending.first, "}")));
+    // The cluster keeps only its latest responses.
+    if (fields.ok() && json_access::text_at(json_access::member(*fields, "error"), "code") != "not_found")
+      set_outcome(pending.second, describe_outcome(*fields), fields->contains("error"));
+    return true;
+  });
 }
 
 void Timeline::forget_troubles() {

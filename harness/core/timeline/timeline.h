@@ -40,7 +40,8 @@ class Timeline {
   // Kafka requests and Pulsar commands are listed from now on.
   void follow_requests();
   bool follows_requests() const noexcept { return follows_requests_; }
-  // Marks the requests whose connection is gone as having no response. Call it before reading the events.
+  // Marks the requests whose connection is gone as having no response, and adds the results of the commands
+  // that have ended. Call it before reading the events.
   void give_up_lost();
 
   // Lists a command or query and returns the event's id, with which its outcome can be added later.
@@ -84,6 +85,7 @@ class Timeline {
   void take_note(std::string_view note);
   void on_execute(std::string_view request);
   void on_executed(std::string_view response);
+  void complete_commands();
 
   cluster::Cluster& cluster_;
   SimulatedCluster* simulated_ = nullptr;
@@ -97,6 +99,7 @@ class Timeline {
   // The command that is being executed, and its event, or 0 if it is listed only when it is rejected.
   cluster::json::object command_;
   std::uint64_t command_event_ = 0;
+  std::map<std::uint64_t, std::uint64_t> pending_events_;  // of the commands that take time, by operation
   // The latest event for skipped idle time, and the sum that it shows.
   std::uint64_t skip_event_ = 0;
   DurationNs skipped_ns_ = 0;
