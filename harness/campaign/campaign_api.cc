@@ -87,6 +87,8 @@ class CampaignCall {
     settings_.only_number = campaign_.only;
     settings_.without = campaign_.without;
     add_outage_stage(baseline_run, state);
+    for (const faults::Fault& fault : call_faults(baseline_run, passes()))
+      state.catalogue.outages.push_back({.faults = {fault}, .is_in_outage_stage = true});
     settings_.random_lists = campaign_.pairs;
     settings_.repeats = has_processes ? 1 : 0;
     const bool can_fork = wt::harness::WorkerPool::is_available();
@@ -111,8 +113,9 @@ class CampaignCall {
     const bool has_records = std::ranges::count(result_.notes, kNoRecordNote) == 0;
     take_summary(state.summary, has_processes);
     if (has_records) std::erase(result_.notes, kNoRecordNote);
-    shared_->tally.add_search(result_);
-    return finish();
+    Result result = finish();
+    shared_->tally.add_search(result, campaign_.print_progress);
+    return result;
   }
 
   std::vector<Fault> candidates() {
@@ -145,6 +148,7 @@ class CampaignCall {
       search::SearchState state = list_faults(baseline_run);
       if (std::ranges::any_of(chosen, is_unknown)) add_outage_stage(baseline_run, state);
       result_ = {};
+      covered_ = {};
     }
     for (const Fault& fault : chosen) {
       const auto named =
@@ -158,13 +162,14 @@ class CampaignCall {
     for (const Fault& fault : chosen) {
       if (std::ranges::find(played.struck, fault, published) != played.struck.end()) continue;
       result_.unreached.push_back(fault);
-      if (fault.action.empty() && !CampaignPlayer::names_ever_passed().contains(fault.point) &&
+      if (fault.action.empty() && !is_of_call(fault) &&
+          !CampaignPlayer::names_ever_passed().contains(fault.point) &&
           !shared_->named_faults.contains(fault.point))
         warn("The fault '" + fault.point +
              "' has no effect, because no run has passed a point with this name.");
     }
     Result result = finish();
-    shared_->tally.add_run(result, chosen.size(), campaign_.print_progress);
+    shared_->tally.add_run(result, covered_, chosen.size(), campaign_.print_progress);
     if (!result.failures.empty()) delete_superseded_recording(program_, result.failures.front());
     return result;
   }
@@ -243,6 +248,7 @@ class CampaignCall {
       result_.failures.push_back(failure_of(check, what, trial, number));
     };
     shared_->tally.count_omissions(outcome.details);
+    covered_.count(outcome.details);
     if (outcome.details.contains("repeatable")) add("repeatable", search::text_at(details, "repeatable"));
     for (const std::string& text : search::texts_at(details, "notes")) note(text);
     for (const std::string& text : search::texts_at(details, "warnings")) {
@@ -293,6 +299,8 @@ class CampaignCall {
       note(absl::StrCat("The campaign has left out ", left,
                         " of its runs, because Catch2 would print a failed assertion in each."));
     for (const std::string& limit : std::exchange(summary.limits, {})) note(limit);
+    for (const std::string& untried : has_processes ? std::vector<std::string>() : summary.unseen)
+      note(untried);
     if (!has_processes || campaign_.only) return;
     // A failed assertion fails its campaign even if it does not recur.
     for (search::Finding& finding : summary.findings) finding.confirmed = true;
@@ -337,6 +345,7 @@ class CampaignCall {
       }
     }
     job_assertions_.count();
+    result_.coverage = covered_.coverage();
     if (result_.failures.empty() && has_known_defect_) restore_uncounted_assertion(uncounted_);
     return std::move(result_);
   }
@@ -351,6 +360,7 @@ class CampaignCall {
   JobAssertions job_assertions_;
   bool has_known_defect_ = false;
   std::map<std::size_t, search::Trial> trials_;  // These are by the failure that still lacks its timeline.
+  calls::CoverageCounter covered_;
   Result result_;
 };
 
@@ -433,7 +443,7 @@ std::string Result::report() const {
   for (const Fault& fault : unreached)
     text += "The run did not reach this fault: " + in_words(typed(fault)) + "\n";
   for (const std::string& note : notes) text += "Note: " + wt::harness::printable(note) + "\n";
-  return text + summary;
+  return text + summary + (failures.empty() ? calls::coverage_text(coverage) : "");
 }
 
 }  // namespace sim

@@ -31,6 +31,14 @@ class Candidates {
       add_named(step.fault.stem, step.occurrences.size(), passes_ * kProcessPassFactor);
   }
 
+  void add_calls(const search::Played& played) {
+    const std::set<std::string> known = names_;
+    for (const faults::Fault& fault : call_faults(played, passes_)) {
+      names_.insert(fault.stem);
+      if (!known.contains(fault.stem)) all_.push_back(published(fault));
+    }
+  }
+
   // The failed requests come first, because a program may have any number of points.
   std::vector<Fault> probes() const {
     constexpr std::size_t kMostProbes = 40;
@@ -68,6 +76,17 @@ bool is_listed(const Fault& fault) {
 
 }  // namespace
 
+// A function makes few calls, and those of several clients count together, so they get more passes.
+std::vector<faults::Fault> call_faults(const search::Played& played, std::uint64_t passes) {
+  std::vector<faults::Fault> all;
+  if (played.baseline != nullptr) return all;
+  for (const auto& [name, occurrences] : played.call_occurrences) {
+    for (const std::uint64_t place : faults::spread(occurrences.size(), passes == 1 ? 1 : 3 * passes))
+      all.push_back(calls::find_call_fault(name)->at(occurrences[place - 1]));
+  }
+  return all;
+}
+
 std::vector<Fault> candidate_faults(const search::Played& baseline_run, const search::Catalogue& catalogue,
                                     std::uint64_t passes,
                                     const std::function<search::Played(const Fault&)>& probe) {
@@ -83,9 +102,14 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
     if (std::exchange(fault.error, faults::kPulsarCppRefusal) == faults::kPulsarRefusal)
       candidates.add({fault});
   }
+  // Stored lists may refer to the candidates by their places, so those that calls bring come last.
+  std::vector<search::Played> recoveries;
   for (const Fault& fault : candidates.probes()) {
-    const search::Played played = probe(fault);
+    search::Played played = probe(fault);
     candidates.add_passed(played);
+    recoveries.push_back({.baseline = played.baseline,
+                          .call_occurrences = std::move(played.call_occurrences),
+                          .ends_search = played.ends_search});
     if (played.ends_search) break;
   }
   for (const search::Step& step : catalogue.steps) {
@@ -94,6 +118,16 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
     if (step.fault.subject() == faults::Subject::request && !faults::is_plain(step.fault.kind) &&
         !faults::kOutageStage.has(step.fault.kind))
       candidates.add_named(step.fault.stem, step.occurrences.size(), passes);
+  }
+  candidates.add_calls(baseline_run);
+  for (const search::Played& played : recoveries) candidates.add_calls(played);
+  bool goes_on = recoveries.empty() || !recoveries.back().ends_search;
+  for (const faults::Fault& fault : call_faults(baseline_run, 1)) {
+    if (!goes_on) break;
+    const search::Played played = probe(published(fault));
+    candidates.add_passed(played);
+    candidates.add_calls(played);
+    goes_on = !played.ends_search;
   }
   return candidates.take();
 }

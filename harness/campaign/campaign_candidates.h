@@ -8,6 +8,10 @@ namespace wavetank {
 inline namespace v1 {
 namespace sim {
 
+// Returns the outages of the calls that the run's simulated clients have made. The oracle takes those clients
+// for the source of its input, so a function that it judges gets none.
+std::vector<faults::Fault> call_faults(const search::Played& played, std::uint64_t passes);
+
 // `probe` plays a run with one fault, because a program passes some points only while it recovers.
 std::vector<Fault> candidate_faults(const search::Played& baseline_run, const search::Catalogue& catalogue,
                                     std::uint64_t passes,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/campaign/campaign_run.h"
+#include "harness/campaign/client_settings.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/campaign_notes.h"
 #include "harness/core/timeline/text.h"
@@ -22,12 +23,6 @@ using wt::harness::json_access::bytes_at;
 using wt::harness::json_access::number_at;
 
 namespace {
-
-// Clients give up long before a run ends for want of an answer.
-constexpr std::int64_t kRequestTimeout_ms = 2'000;
-constexpr std::int64_t kDeliveryTimeout_ms = 20'000;
-constexpr std::int64_t kSessionTimeout_ms = 6'000;
-constexpr std::int64_t kTransactionTimeout_ms = 20'000;
 
 Record record_in(const json::object& from, const std::string& topic) {
   const std::optional<std::string> key = bytes_at(from, "key");
@@ -84,40 +79,6 @@ json::array header_fields(const std::vector<Record::Header>& headers) {
   return list;
 }
 
-json::object member_options(const std::string& group, const std::vector<std::string>& topics) {
-  json::object options{{"group", group}, {"isolation", "read_committed"}};
-  options["topics"] = json::array(topics.begin(), topics.end());
-  options["request_timeout_ms"] = kRequestTimeout_ms;
-  return options;
-}
-
-json::object consumer_options(const std::string& group, const std::vector<std::string>& topics) {
-  json::object options = member_options(group, topics);
-  options["session_timeout_ms"] = kSessionTimeout_ms;
-  return options;
-}
-
-json::object with_schema(json::object options, const PulsarSchemaInfo& schema) {
-  if (schema.type.empty() && schema.definition.empty()) return options;
-  json::object& fields = options["schema"].emplace_object();
-  fields["type"] = schema.type;
-  if (!schema.definition.empty()) fields["definition"] = schema.definition;
-  return options;
-}
-
-json::object pulsar_producer_options(const std::string& topic, const PulsarProducerOptions& options) {
-  json::object fields{
-      {"topic", topic}, {"access_mode", options.access_mode}, {"send_timeout_ms", kDeliveryTimeout_ms}};
-  if (options.transactional) fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
-  return with_schema(std::move(fields), options.schema);
-}
-
-json::object pulsar_consumer_options(const std::string& topic, const std::string& subscription,
-                                     const PulsarConsumerOptions& options) {
-  return with_schema({{"topic", topic}, {"subscription", subscription}, {"type", options.type}},
-                     options.schema);
-}
-
 std::string quoted_bytes(const std::string& bytes) {
   return "\"" + wt::harness::printable(bytes) + "\"";
 }
@@ -129,15 +90,20 @@ class ClientCalls {
  public:
   explicit ClientCalls(SimulatedClient& client) : client_(client) {}
 
-  void start(const std::string& kind, json::object options) {
+  template <class... Arguments>
+  void start(const Arguments&... arguments) {
     // A client that cannot start has no name, so that its destructor removes no other.
     const std::string wanted = std::exchange(client_.name_, {});
-    if (client_.run_ != nullptr) {
-      client_.name_ = client_.run_->add_client(kind, wanted, std::move(options), client_.error_);
-      return;
-    }
-    const std::string name = absl::StrCat(kind.substr(kind.rfind('_') + 1), " ", ++cluster()->client_count);
-    call_cluster({{"do", "add_client"}, {"name", name}, {kind, std::move(options)}});
+    ClientSettings settings = client_settings(arguments...);
+    const std::string& kind = settings.kind;
+    client_.longest_timeout_ = settings.longest_timeout;
+    if (client_.run_ != nullptr) client_.run_->note_timeout(settings.longest_timeout);
+    const std::string name = client_.run_ != nullptr ? client_.run_->name_client(wanted)
+                                                     : absl::StrCat(kind.substr(kind.rfind('_') + 1), " ",
+                                                                    ++cluster()->client_count);
+    // A producer that could not begin is refused whatever it does.
+    execute(settings.constructor, name,
+            {{"do", "add_client"}, {"name", name}, {kind, std::move(settings.fields)}});
     client_.name_ = name;
   }
 
@@ -155,48 +121,50 @@ class ClientCalls {
       if (is_unchecked)
         cluster()->warn("poll.unchecked", sentence + " The error was " + client_.error_ + ".");
       call_cluster(wt::cluster::parse_answer(wt::harness::kClientLeavesNote));
-      call("remove_client");
+      call_cluster({{"do", "remove_client"}, {"client", client_.name_}});
     } catch (const Error&) {  // The cluster has ended before its client.
     }
   }
 
-  std::optional<json::object> call(const char* command, json::object fields = {}) {
+  std::optional<json::object> call(calls::Call which, const char* command, json::object fields = {}) {
     client_.error_.clear();
-    if (client_.run_ != nullptr)
-      return client_.run_->call(command, client_.name_, client_.error_, std::move(fields));
     fields["do"] = command;
     fields["client"] = client_.name_;
-    return call_cluster(fields);
+    return execute(which, client_.name_, fields);
   }
-  bool succeeds(const char* command, json::object fields = {}) {
-    return call(command, std::move(fields)).has_value();
+  bool succeeds(calls::Call which, const char* command, json::object fields = {}) {
+    return call(which, command, std::move(fields)).has_value();
   }
 
   // Returns the field `position` of the response.
-  std::optional<std::int64_t> send(const std::string& topic, const OutgoingRecord& record,
+  std::optional<std::int64_t> send(calls::Call which, const std::string& topic, const OutgoingRecord& record,
                                    const char* position) {
     json::object fields = value_fields(record.value, record.key);
     fields["topic"] = topic;
     fields["partition"] = partition_of(topic, record);
     if (!record.headers.empty()) fields["header_list"] = header_fields(record.headers);
-    const std::optional<json::object> answer = call("send", std::move(fields));
+    const std::optional<json::object> answer = call(which, "send", std::move(fields));
     if (!answer) return std::nullopt;
     return answer->at(position).to_number<std::int64_t>();
   }
 
-  std::optional<std::vector<Record>> try_poll() {
+  std::optional<std::vector<Record>> try_poll(calls::Call which) {
+    constexpr std::chrono::seconds kUsualWait(30);
     client_.has_unchecked_poll_ = false;
     json::object fields;
     fields["partial"] = true;
-    const std::optional<json::object> answer = call("poll", std::move(fields));
+    // A poll must outlast the session of a member that has died.
+    if (2 * client_.longest_timeout_ > kUsualWait)
+      fields["wait_ms"] = 2 * client_.longest_timeout_ / std::chrono::milliseconds(1);
+    const std::optional<json::object> answer = call(which, "poll", std::move(fields));
     if (!answer) return std::nullopt;
     std::vector<Record> records;
     append_records(*answer, "", records);
     return records;
   }
 
-  std::vector<Record> poll() {
-    std::optional<std::vector<Record>> records = try_poll();
+  std::vector<Record> poll(calls::Call which) {
+    std::optional<std::vector<Record>> records = try_poll(which);
     client_.has_unchecked_poll_ = !records && (client_.run_ == nullptr || client_.run_->is_healed());
     return std::move(records).value_or(std::vector<Record>());
   }
@@ -208,8 +176,14 @@ class ClientCalls {
     throw Error(ErrorCode::stopped, "The cluster of this client has been destroyed.");
   }
 
+  std::optional<json::object> execute(calls::Call which, const std::string& name,
+                                      const json::object& request) {
+    if (client_.run_ == nullptr) return call_cluster(request);
+    return client_.run_->call_client(which, name, request, client_.error_);
+  }
+
   std::optional<json::object> call_cluster(const json::object& request) {
-    const std::string response = cluster()->execute_for_client(request);
+    const std::string response = cluster()->execute_for_client(request, client_.longest_timeout_);
     namespace fields = wt::harness::json_access;
     const std::string code =
         fields::text_at(fields::member(wt::cluster::parse_answer(response), "error"), "code");
@@ -274,16 +248,7 @@ Producer::Producer(Cluster& cluster, const std::string& transactional_id) : Simu
 Producer::~Producer() = default;
 
 void Producer::start(const ProducerOptions& options) {
-  const bool waits_for_all = options.acks == ProducerOptions::Acks::all;
-  json::object fields{{"delivery_timeout_ms", kDeliveryTimeout_ms},
-                      {"request_timeout_ms", kRequestTimeout_ms}};
-  if (!waits_for_all) fields["acks"] = "leader";
-  if (!options.idempotent.value_or(waits_for_all)) fields["idempotent"] = false;
-  if (!options.transactional_id.empty()) {
-    fields["transactional_id"] = options.transactional_id;
-    fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
-  }
-  ClientCalls(*this).start("kafka_producer", std::move(fields));
+  ClientCalls(*this).start(options);
 }
 
 std::optional<std::int64_t> Producer::send(const std::string& topic, const std::string& value,
@@ -292,59 +257,71 @@ std::optional<std::int64_t> Producer::send(const std::string& topic, const std::
   return send_record(topic, {.value = value, .partition = partition});
 }
 std::optional<std::int64_t> Producer::send_record(const std::string& topic, const OutgoingRecord& record) {
-  return ClientCalls(*this).send(topic, record, "base_offset");
+  return ClientCalls(*this).send(calls::Call::send, topic, record, "base_offset");
 }
 bool Producer::begin() {
-  return ClientCalls(*this).succeeds("begin_transaction");
+  return ClientCalls(*this).succeeds(calls::Call::begin, "begin_transaction");
 }
 bool Producer::commit() {
-  return ClientCalls(*this).succeeds("commit_transaction");
+  return ClientCalls(*this).succeeds(calls::Call::commit, "commit_transaction");
 }
 bool Producer::abort() {
-  return ClientCalls(*this).succeeds("abort_transaction");
+  return ClientCalls(*this).succeeds(calls::Call::abort, "abort_transaction");
 }
 bool Producer::send_offset(const std::string& group, const std::string& topic, int partition,
                            std::int64_t offset) {
   const json::object request{
       {"group", group}, {"topic", topic}, {"partition", partition}, {"offset", offset}};
-  return ClientCalls(*this).succeeds("send_offset", request);
+  return ClientCalls(*this).succeeds(calls::Call::send_offset, "send_offset", request);
 }
 
 Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
+    : Consumer(run, group, topics, {}) {}
+Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
+                   const ConsumerOptions& options)
     : SimulatedClient(run) {
-  ClientCalls(*this).start("kafka_consumer", consumer_options(group, topics));
+  ClientCalls(*this).start(group, topics, options);
 }
 Consumer::Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics)
+    : Consumer(cluster, group, topics, {}) {}
+Consumer::Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics,
+                   const ConsumerOptions& options)
     : SimulatedClient(cluster) {
-  ClientCalls(*this).start("kafka_consumer", consumer_options(group, topics));
+  ClientCalls(*this).start(group, topics, options);
 }
 Consumer::~Consumer() = default;
 
 std::vector<Record> Consumer::poll() {
-  return ClientCalls(*this).poll();
+  return ClientCalls(*this).poll(calls::Call::poll);
 }
 std::optional<std::vector<Record>> Consumer::try_poll() {
-  return ClientCalls(*this).try_poll();
+  return ClientCalls(*this).try_poll(calls::Call::poll);
 }
 bool Consumer::commit() {
-  return ClientCalls(*this).succeeds("commit");
+  return ClientCalls(*this).succeeds(calls::Call::commit_offsets, "commit");
 }
 
 ShareConsumer::ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
+    : ShareConsumer(run, group, topics, {}) {}
+ShareConsumer::ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
+                             const ShareConsumerOptions& options)
     : SimulatedClient(run) {
-  ClientCalls(*this).start("kafka_share_consumer", member_options(group, topics));
+  ClientCalls(*this).start(group, topics, options);
 }
 ShareConsumer::ShareConsumer(Cluster& cluster, const std::string& group,
                              const std::vector<std::string>& topics)
+    : ShareConsumer(cluster, group, topics, {}) {}
+ShareConsumer::ShareConsumer(Cluster& cluster, const std::string& group,
+                             const std::vector<std::string>& topics, const ShareConsumerOptions& options)
     : SimulatedClient(cluster) {
-  ClientCalls(*this).start("kafka_share_consumer", member_options(group, topics));
+  ClientCalls(*this).start(group, topics, options);
 }
 
 std::vector<Record> ShareConsumer::poll() {
-  return ClientCalls(*this).poll();
+  return ClientCalls(*this).poll(calls::Call::share_poll);
 }
 std::optional<std::vector<Record>> ShareConsumer::try_poll() {
-  return ClientCalls(*this).try_poll();
+  return ClientCalls(*this).try_poll(calls::Call::share_poll);
 }
 
 namespace {
@@ -358,60 +335,62 @@ json::object with_type(json::object fields, ShareConsumer::Acknowledgement type)
 }  // namespace
 
 bool ShareConsumer::acknowledge(Acknowledgement type) {
-  return ClientCalls(*this).succeeds("acknowledge", with_type({}, type));
+  return ClientCalls(*this).succeeds(calls::Call::share_acknowledge, "acknowledge", with_type({}, type));
 }
 bool ShareConsumer::acknowledge(const std::string& value, Acknowledgement type) {
-  return ClientCalls(*this).succeeds("acknowledge", with_type(value_fields(value), type));
+  return ClientCalls(*this).succeeds(calls::Call::share_acknowledge, "acknowledge",
+                                     with_type(value_fields(value), type));
 }
 
 PulsarProducer::PulsarProducer(Run& run, const std::string& topic, const PulsarProducerOptions& options)
     : SimulatedClient(run), topic_(topic) {
-  ClientCalls(*this).start("pulsar_producer", pulsar_producer_options(topic, options));
+  ClientCalls(*this).start(topic, options);
 }
 PulsarProducer::PulsarProducer(Cluster& cluster, const std::string& topic,
                                const PulsarProducerOptions& options)
     : SimulatedClient(cluster), topic_(topic) {
-  ClientCalls(*this).start("pulsar_producer", pulsar_producer_options(topic, options));
+  ClientCalls(*this).start(topic, options);
 }
 
 std::optional<std::int64_t> PulsarProducer::send(const std::string& value, int partition) {
   return send_record({.value = value, .partition = partition});
 }
 std::optional<std::int64_t> PulsarProducer::send_record(const OutgoingRecord& record) {
-  return ClientCalls(*this).send(topic_, record, "entry");
+  return ClientCalls(*this).send(calls::Call::pulsar_send, topic_, record, "entry");
 }
 bool PulsarProducer::begin() {
-  return ClientCalls(*this).succeeds("begin_transaction");
+  return ClientCalls(*this).succeeds(calls::Call::pulsar_begin, "begin_transaction");
 }
 bool PulsarProducer::commit() {
-  return ClientCalls(*this).succeeds("commit_transaction");
+  return ClientCalls(*this).succeeds(calls::Call::pulsar_commit, "commit_transaction");
 }
 bool PulsarProducer::abort() {
-  return ClientCalls(*this).succeeds("abort_transaction");
+  return ClientCalls(*this).succeeds(calls::Call::pulsar_abort, "abort_transaction");
 }
 
 PulsarConsumer::PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
                                const PulsarConsumerOptions& options)
     : SimulatedClient(run) {
-  ClientCalls(*this).start("pulsar_consumer", pulsar_consumer_options(topic, subscription, options));
+  ClientCalls(*this).start(topic, subscription, options);
 }
 PulsarConsumer::PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
                                const PulsarConsumerOptions& options)
     : SimulatedClient(cluster) {
-  ClientCalls(*this).start("pulsar_consumer", pulsar_consumer_options(topic, subscription, options));
+  ClientCalls(*this).start(topic, subscription, options);
 }
 
 std::vector<Record> PulsarConsumer::poll() {
-  return ClientCalls(*this).poll();
+  return ClientCalls(*this).poll(calls::Call::pulsar_poll);
 }
 std::optional<std::vector<Record>> PulsarConsumer::try_poll() {
-  return ClientCalls(*this).try_poll();
+  return ClientCalls(*this).try_poll(calls::Call::pulsar_poll);
 }
 bool PulsarConsumer::acknowledge(const std::optional<std::string>& value) {
-  return ClientCalls(*this).succeeds("acknowledge", value_fields(value));
+  return ClientCalls(*this).succeeds(calls::Call::pulsar_acknowledge, "acknowledge", value_fields(value));
 }
 bool PulsarConsumer::negative_acknowledge(const std::optional<std::string>& value) {
-  return ClientCalls(*this).succeeds("negative_acknowledge", value_fields(value));
+  return ClientCalls(*this).succeeds(calls::Call::pulsar_negative_acknowledge, "negative_acknowledge",
+                                     value_fields(value));
 }
 
 std::string to_string(const Record& record) {

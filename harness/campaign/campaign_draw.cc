@@ -107,8 +107,30 @@ class FaultDrawer {
     for (const auto& entry : ranges) add(entry.second);
   }
 
-  // There must be a candidate.
+  // There must be a candidate. A call that fails keeps the later ones from their outcomes, and so do most
+  // long lists. A list therefore has one outage of a call at most, and in a third of the lists it stands
+  // alone.
   std::vector<Fault> draw_list(std::uint64_t most) {
+    if (calls_.families.empty()) return draw_others(most);
+    const bool has_others =
+        std::ranges::any_of(sources_, [](const Source& one) { return !one.families.empty(); });
+    const std::uint64_t form = has_others ? random_.below(3) : 0;
+    std::vector<Fault> list = form == 0 ? std::vector<Fault>() : draw_others(most);
+    if (form == 1) return list;
+    const FaultRange& range = draw_range(calls_);
+    if (!can_join(list, *range.fault)) return list;
+    if (list.size() == most) list.pop_back();
+    list.emplace_back(*range.fault).nth = range.first + random_.below(range.last - range.first + 1);
+    return list;
+  }
+
+ private:
+  struct Source {
+    std::vector<std::vector<FaultRange>> families;
+    std::vector<std::uint64_t> weights;  // There is one for each family.
+  };
+
+  std::vector<Fault> draw_others(std::uint64_t most) {
     const std::vector<std::uint64_t> sources = draw_sources();
     const std::uint64_t moment_ppm = draw_moment();
     // Long lists try more pairs of faults, and shrinking removes what is needless.
@@ -130,16 +152,17 @@ class FaultDrawer {
     return list;
   }
 
- private:
-  struct Source {
-    std::vector<std::vector<FaultRange>> families;
-    std::vector<std::uint64_t> weights;  // There is one for each family.
-  };
+  // Other faults also make calls fail, but hardly ever with their effect.
+  void add_call(const FaultRange& range) {
+    calls_.families.push_back({range});
+    calls_.weights.push_back(typed(*range.fault).kind == faults::Kind::lost_responses ? 3 : 2);
+  }
 
   // The ranges arrive in the order of their points. Inside the cluster, the points that share the first word
   // of their names form a family, so that a path with many steps does not crowd out the others.
   void add(const FaultRange& range) {
     const Fault& fault = *range.fault;
+    if (is_of_call(fault)) return add_call(range);
     std::size_t index = fault.api.empty() ? kClusterSource : kRequestSource;
     if (fault.action.empty()) index = kOwnSource;
     Source& source = sources_.at(index);
@@ -180,6 +203,7 @@ class FaultDrawer {
 
   wt::RandomStream random_;
   std::array<Source, kSources> sources_;
+  Source calls_;
 };
 
 using FaultLists = std::vector<std::vector<Fault>>;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <string_view>
 #include <system_error>
 #include <typeindex>
@@ -33,21 +34,46 @@ constexpr std::size_t kTimelineEnd_lines = 30;
 // A line of a timeline begins with its time, aligned to the right.
 constexpr std::size_t kTimePrefix_bytes = 12;
 
-void insert_events(const std::vector<ProgramEvent>& events, wt::TimeNs start_ns,
-                   std::vector<std::string>& lines) {
+using Lines = std::vector<std::string>;
+
+std::string line_of(const ProgramEvent& own, wt::TimeNs start_ns) {
+  wt::harness::TimelineEvent event;
+  event.kind = wt::harness::TimelineEvent::Kind::rule;
+  event.time_ns = own.time.time_since_epoch().count();
+  event.who = own.who;
+  event.what = own.what;
+  return wt::harness::to_text(event, start_ns);
+}
+
+// Returns the first line that is not older than `line`.
+Lines::iterator place_of(const std::string& line, Lines::iterator from, Lines::iterator to) {
+  return std::find_if(from, to, [&line](const std::string& other) {
+    const bool has_time = other.find("…") > kTimePrefix_bytes;
+    return has_time && other.compare(0, kTimePrefix_bytes, line, 0, kTimePrefix_bytes) >= 0;
+  });
+}
+
+// A client repeats the same few requests until it gives up, so an outage shows each line only once.
+Lines::iterator fold_outage(const ProgramEvent& outage, wt::TimeNs start_ns, Lines::iterator begin,
+                            Lines& lines) {
+  ProgramEvent ending{outage.who, "the outage ends", *outage.end};
+  const auto end = place_of(line_of(ending, start_ns), begin, lines.end());
+  std::set<std::string> seen;
+  const auto kept_end = std::remove_if(begin, end, [&seen](const std::string& line) {
+    return !seen.insert(line.substr(std::min(line.size(), kTimePrefix_bytes))).second;
+  });
+  if (kept_end != end)
+    absl::StrAppend(&ending.what, ", after ", wt::harness::counted(end - kept_end, "more line"),
+                    " like these");
+  return lines.insert(lines.erase(kept_end, end), line_of(ending, start_ns)) + 1;
+}
+
+void insert_events(const std::vector<ProgramEvent>& events, wt::TimeNs start_ns, Lines& lines) {
   auto place = lines.begin();
   for (const ProgramEvent& own : events) {
-    wt::harness::TimelineEvent event;
-    event.kind = wt::harness::TimelineEvent::Kind::rule;
-    event.time_ns = own.time.time_since_epoch().count();
-    event.who = own.who;
-    event.what = own.what;
-    const std::string line = wt::harness::to_text(event, start_ns);
-    place = std::find_if(place, lines.end(), [&line](const std::string& other) {
-      const bool has_time = other.find("…") > kTimePrefix_bytes;
-      return has_time && other.compare(0, kTimePrefix_bytes, line, 0, kTimePrefix_bytes) >= 0;
-    });
-    place = lines.insert(place, line) + 1;
+    const std::string line = line_of(own, start_ns);
+    place = lines.insert(place_of(line, place, lines.end()), line) + 1;
+    if (own.end) place = fold_outage(own, start_ns, place, lines);
   }
 }
 
@@ -56,7 +82,7 @@ bool shows_fault(std::string_view line) {
   return line.starts_with("rule ") || line.starts_with(std::string(kOwnFaultActor) + " ");
 }
 
-// The campaign's own rules act once each, but those of the program may act all the time.
+// The campaign's own faults have a few lines each, but the rules of the program may act all the time.
 std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t most_faults) {
   std::vector<bool> kept(lines.size(), lines.size() <= kMaxWholeTimeline_lines);
   const auto keep = [&kept](std::size_t at, std::size_t before, std::size_t after) {

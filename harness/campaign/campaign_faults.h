@@ -1,6 +1,7 @@
 // Translates between a campaign's public faults and those of the search.
 #pragma once
 
+#include "harness/campaign/call_table.h"
 #include "harness/campaign/campaign_functions.h"
 #include "harness/process/faults/fault.h"
 #include "wavetank/campaign.h"
@@ -9,11 +10,17 @@ namespace wavetank {
 inline namespace v1 {
 namespace sim {
 
+namespace calls = wt::harness::calls;
 namespace faults = wt::harness::faults;
 
-// A fault without an action becomes one of the program's own, which strikes any point with its name.
+inline bool is_of_call(const Fault& fault) {
+  return fault.action.empty() && calls::find_call_fault(fault.point).has_value();
+}
+
+// Any other fault without an action becomes one of the program's own, which strikes any point with its name.
 inline faults::Fault typed(const Fault& fault) {
-  if (fault.action.empty()) return faults::own_fault(fault.point).at(fault.nth);
+  if (fault.action.empty())
+    return calls::find_call_fault(fault.point).value_or(faults::own_fault(fault.point)).at(fault.nth);
   return faults::rule_fault(fault.point, fault.action, fault.api, fault.error, fault.delay_ms).at(fault.nth);
 }
 

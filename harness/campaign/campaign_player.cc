@@ -127,7 +127,8 @@ void CampaignPlayer::add_remarks(const search::Script& script, search::Played& p
   const std::set<std::string>& warnings = played.remarks.warnings;
   if (!notes.empty()) played.details["notes"] = search::to_array(notes);
   if (!warnings.empty()) played.details["warnings"] = search::to_array({warnings.begin(), warnings.end()});
-  if (!played.details.empty()) played.details["faults"] = faults::to_json(script.trial.faults);
+  if (!warnings.empty() || played.details.contains("repeatable"))
+    played.details["faults"] = faults::to_json(script.trial.faults);
 }
 
 // A drawn list often misses one of its faults, but the search for the candidates has passed each name.

@@ -10,6 +10,7 @@
 
 #include "harness/campaign/campaign_assertions.h"
 #include "harness/campaign/campaign_processes.h"
+#include "harness/campaign/coverage.h"
 #include "harness/campaign/run_judge.h"
 #include "harness/campaign/run_port.h"
 #include "harness/core/journal/json_access.h"
@@ -171,6 +172,9 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
   }
   if (!is_concluded) conclude();
   if (judge_ != nullptr) judge_broker();
+  if (call_watch_ || !expectations_.empty())
+    calls::CoverageCounter::put(call_watch_ ? call_watch_->outcomes() : calls::OutcomeBits(), expectations_,
+                                played_.details);
   return std::move(played_);
 }
 
@@ -188,7 +192,7 @@ void RunImpl::judge_broker() {
   if (detail::ClusterImpl::of(cluster_).has_given_empty_address && !has_connections_)
     played_.remarks.notes.emplace(kNoAddressNote);
   if (played_.failure.empty() && played_.remarks.cut == wt::harness::process::Cut::none)
-    judge_->judge(played_);
+    judge_->judge(played_, longest_timeout_.count());
   judge_.reset();
 }
 
@@ -304,16 +308,16 @@ json::object RunImpl::ask(const json::object& question) {
 
 // --- clients ---
 
-std::string RunImpl::add_client(const std::string& word, const std::string& wanted, json::object options,
-                                std::string& error) {
+std::string RunImpl::name_client(const std::string& wanted) {
   arm();
   const std::string stem = wanted.empty() ? "client " + std::to_string(++clients_) : wanted;
   std::string name = stem;
   for (int count = 2; !client_names_.insert(name).second; ++count) name = absl::StrCat(stem, "#", count);
-  json::object request{{"do", "add_client"}, {"name", name}};
-  request[word] = std::move(options);
-  call(request, &error);  // a producer that could not begin is refused whatever it does
   return name;
+}
+
+void RunImpl::note_expectation(const std::string& check) {
+  if (expectations_.size() < calls::kMaxCountedChecks) expectations_.insert(check);
 }
 
 // Also while the run ends with a failure.
@@ -335,7 +339,8 @@ void RunImpl::limit_calls() {
 
 std::optional<json::object> RunImpl::call(const json::object& request, std::string* error_name) {
   limit_calls();
-  json::object answer = wt::cluster::parse_answer(cluster_.execute(json::serialize(request)));
+  json::object answer = wt::cluster::parse_answer(
+      detail::ClusterImpl::of(cluster_).execute_for_client(request, longest_timeout_));
   const json::value* error = answer.if_contains("error");
   if (error == nullptr) return answer;
   const std::string code = text_of(error->at("code"));
@@ -345,13 +350,6 @@ std::optional<json::object> RunImpl::call(const json::object& request, std::stri
   if (!detail::is_protocol_error(code)) detail::unwrap(json::serialize(answer));
   if (error_name != nullptr) *error_name = code;
   return std::nullopt;
-}
-
-std::optional<json::object> RunImpl::call(const char* word, const std::string& client, std::string& error,
-                                          json::object request) {
-  request["do"] = word;
-  request["client"] = client;
-  return call(request, &error);
 }
 
 // --- the public faces ---
@@ -381,6 +379,7 @@ void Run::expect_exactly_once() {
   impl_.expect_exactly_once();
 }
 void Run::expect(bool holds, const std::string& check, const std::string& what) {
+  impl_.note_expectation(check);
   if (!holds) impl_.fail(check, what);
 }
 

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/campaign/call_watch.h"
 #include "harness/campaign/campaign_faults.h"
 #include "harness/check/traffic/taps.h"
 #include "harness/search/fault_steps.h"
@@ -32,6 +33,7 @@ struct ProgramEvent {
   std::string who;
   std::string what;
   TimePoint time;
+  std::optional<TimePoint> end{};  // of an outage
 };
 inline constexpr std::string_view kOwnFaultActor = "fault";
 
@@ -69,6 +71,10 @@ class RunImpl final : private search::OutageHost {
   // Takes the steps that the faults need besides their rules. The cluster must stand still.
   void take_steps();
   void sleep_until(wt::TimeNs time_ns);
+  // Makes the call of a simulated client, under its outage if the run has one here. See call() for the
+  // result.
+  std::optional<json::object> call_client(calls::Call which, const std::string& client,
+                                          const json::object& request, std::string& error);
 
   // --- processes ---
   SharedProcesses& shared() noexcept { return shared_; }
@@ -115,13 +121,13 @@ class RunImpl final : private search::OutageHost {
   [[noreturn]] void fail(const std::string& check, const std::string& what);
   Run& named_run(const std::string& client) { return named_runs_.try_emplace(client, *this).first->second; }
   // Returns the name, which is numbered if `wanted` is empty or has been used.
-  std::string add_client(const std::string& word, const std::string& wanted, json::object options,
-                         std::string& error);
+  std::string name_client(const std::string& wanted);
+  // Calls and the judge then wait longer.
+  void note_timeout(Duration timeout) { longest_timeout_ = std::max(longest_timeout_, timeout); }
+  void note_expectation(const std::string& check);
   void remove_client(const std::string& name) noexcept;
   // The answer, or nothing and the error when a client was refused or gave up.
   std::optional<json::object> call(const json::object& request, std::string* error = nullptr);
-  std::optional<json::object> call(const char* word, const std::string& client, std::string& error,
-                                   json::object request = {});
 
  private:
   struct Ended {};  // thrown through the program
@@ -154,6 +160,10 @@ class RunImpl final : private search::OutageHost {
   const search::Settings& settings_;
   Cluster cluster_;
   std::shared_ptr<RunJudge> judge_;
+  std::optional<calls::CallWatch> call_watch_;                     // from the first call on
+  std::array<std::uint64_t, calls::kCalls.size()> call_counts_{};  // until the run is healed
+  std::set<std::string> expectations_;
+  Duration longest_timeout_{0};
   bool has_connections_ = false;  // A process or wavetank::rdkafka has connected.
   std::optional<wt::harness::traffic::Taps> taps_;
   const wt::TimeNs epoch_ns_;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/campaign/call_outage.h"
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_port.h"
 #include "harness/embed/api/cluster_impl.h"
@@ -114,6 +115,42 @@ bool RunImpl::fault(const std::string& name) {
   const std::uint64_t pass = ++played_.own_passes[name];
   const auto has_name = [&name](const faults::Fault& one) { return one.stem == name; };
   return std::ranges::any_of(script_.trial.faults, has_name) && strikes(faults::own_fault(name), pass);
+}
+
+std::optional<json::object> RunImpl::call_client(calls::Call which, const std::string& client,
+                                                 const json::object& request, std::string& error) {
+  constexpr std::size_t kMostOccurrences = 100'000;
+  const calls::CallRow& row = calls::row_of(which);
+  const bool has_outages = !healed_ && !row.request.empty();
+  const std::uint64_t nth = has_outages ? ++call_counts_.at(calls::index_of(which)) : 0;
+  const auto chosen = std::ranges::find_if(script_.trial.faults, [&](const faults::Fault& one) {
+    return one.subject() == faults::Subject::call && one.nth == nth &&
+           one.stem == calls::call_fault(one.kind, row).stem;
+  });
+  wt::harness::Session& session = detail::ClusterImpl::of(cluster_).session();
+  std::optional<calls::CallOutage> outage;
+  const std::size_t event = events_.size();
+  if (has_outages && chosen != script_.trial.faults.end()) {
+    strike(*chosen);
+    outage.emplace(session, chosen->kind, row, client);
+  }
+  if (!call_watch_) call_watch_.emplace(session.simulated().cluster());
+  call_watch_->begin(which, client);
+  std::optional<json::object> response = call(request, &error);
+  const calls::CallWatch::Progress progress = call_watch_->end(response.has_value());
+  if (outage) events_.at(event).end = cluster_.now();
+  if (outage && !outage->has_struck())
+    std::erase_if(played_.struck,
+                  [&](const auto& one) { return one.stem == chosen->stem && one.nth == nth; });
+  for (const faults::Kind kind : calls::kOutages) {
+    if (!script_.lists_steps || !has_outages || !calls::can_have(row, kind) || nth > kMostOccurrences)
+      continue;
+    const bool would_strike = kind == faults::Kind::lost_responses
+                                  ? progress.has_effect
+                                  : progress.was_handled || row.needs_disconnect;
+    if (would_strike) played_.call_occurrences[calls::call_fault(kind, row).stem].push_back(nth);
+  }
+  return response;
 }
 
 bool RunImpl::process_fault(faults::Kind kind, const faults::Moment& moment, faults::KindSet sequels) {

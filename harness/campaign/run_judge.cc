@@ -19,7 +19,7 @@ namespace {
 using wt::clients::Gap;
 namespace scenario = wt::harness::scenario;
 
-// It outlasts the sessions and transactions of simulated clients, and the default ones of real clients.
+// It outlasts the default sessions and transactions of simulated and real clients.
 constexpr wt::DurationNs kJudgePatience_ns = 2 * wt::kMinute_ns;
 
 }  // namespace
@@ -51,10 +51,10 @@ void RunJudge::look() {
   });
 }
 
-scenario::Judgement RunJudge::read_and_judge() {
+scenario::Judgement RunJudge::read_and_judge(wt::DurationNs longest_timeout_ns) {
   scenario::SocketStage stage(session_, {});
   scenario::JudgeOptions options;
-  options.patience_ns = kJudgePatience_ns;
+  options.patience_ns = kJudgePatience_ns + longest_timeout_ns;
   options.allows_zombie = options.ends_run = options.excuses_own_doing = true;
   options.subscribes = cluster_.options().pulsar;
   options.wants_exactly_once = wants_exactly_once_;
@@ -89,7 +89,7 @@ void RunJudge::finish_exactly_once(scenario::Judgement& judgement) {
                                    wt::clients::name_list(topics) + ".");
 }
 
-void RunJudge::judge(wt::harness::search::Played& played) {
+void RunJudge::judge(wt::harness::search::Played& played, wt::DurationNs longest_timeout_ns) {
   session_.simulated().on_execute(nullptr);
   look();
   if (has_raw_connection_) {
@@ -98,7 +98,7 @@ void RunJudge::judge(wt::harness::search::Played& played) {
         "The history checker cannot follow a 'pulsar_connection', so a campaign cannot have one.";
     return;
   }
-  scenario::Judgement judgement = read_and_judge();
+  scenario::Judgement judgement = read_and_judge(longest_timeout_ns);
   if (wants_exactly_once_) finish_exactly_once(judgement);
   const auto fail = [&played](const std::string& check, const std::string& what) {
     if (!played.failure.empty()) return;

@@ -26,12 +26,13 @@ class RunJudge {
   RunJudge& operator=(const RunJudge&) = delete;
 
   void expect_exactly_once() noexcept { wants_exactly_once_ = true; }
-  // Gives a run that has passed so far its failure, or notes on what was not judged.
-  void judge(wt::harness::search::Played& played);
+  // Gives a run that has passed so far its failure, or notes on what was not judged. The judge outwaits the
+  // longest timeout that a simulated client has been given.
+  void judge(wt::harness::search::Played& played, wt::DurationNs longest_timeout_ns);
 
  private:
   void look();
-  wt::harness::scenario::Judgement read_and_judge();
+  wt::harness::scenario::Judgement read_and_judge(wt::DurationNs longest_timeout_ns);
   void finish_exactly_once(wt::harness::scenario::Judgement& judgement);
 
   wt::harness::Session& session_;

@@ -12,7 +12,19 @@ namespace wavetank {
 inline namespace v1 {
 namespace sim {
 
+namespace {
+
+void print_coverage(std::uint64_t runs, const Coverage& coverage) {
+  const std::string text = wt::harness::calls::coverage_text(coverage);
+  if (!text.empty())
+    std::fprintf(stderr, "wavetank: A campaign has passed %s.\n%s",
+                 wt::harness::counted(static_cast<std::int64_t>(runs), "run").c_str(), text.c_str());
+}
+
+}  // namespace
+
 RunTally::~RunTally() {
+  if (runs_ > 1 && !has_failed_run_ && prints_progress_) print_coverage(runs_, covered_.coverage());
   if (runs_ > 1 && faults_ > 0 && prints_progress_)
     std::fprintf(stderr, "wavetank: %" PRIu64 " of %" PRIu64 " faults fired in %" PRIu64 " runs.\n", fired_,
                  faults_, runs_);
@@ -54,12 +66,16 @@ std::string RunTally::omissions_text() const {
   return text;
 }
 
-void RunTally::add_search(const Result& result) {
+void RunTally::add_search(const Result& result, bool prints_progress) {
+  if (result.failures.empty() && prints_progress) print_coverage(result.runs, result.coverage);
   print_once(result, kNoAddressNote);
   print_once(result, kNoRecordNote);
 }
 
-void RunTally::add_run(const Result& result, std::uint64_t faults, bool prints_progress) {
+void RunTally::add_run(const Result& result, const wt::harness::calls::CoverageCounter& covered,
+                       std::uint64_t faults, bool prints_progress) {
+  covered_.add(covered);
+  has_failed_run_ = has_failed_run_ || !result.failures.empty();
   print_once(result, kNoAddressNote);
   ++runs_;
   if (std::ranges::count(result.notes, kNoRecordNote) > 0) ++empty_runs_;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/campaign/coverage.h"
 #include "harness/check/history/findings.h"
 #include "sim/cluster/json_fields.h"
 #include "wavetank/campaign.h"
@@ -38,8 +39,9 @@ class RunTally {
   // it.
   std::string omissions_text() const;
   // These take the results of run() and of run_with().
-  void add_search(const Result& result);
-  void add_run(const Result& result, std::uint64_t faults, bool prints_progress);
+  void add_search(const Result& result, bool prints_progress);
+  void add_run(const Result& result, const wt::harness::calls::CoverageCounter& covered, std::uint64_t faults,
+               bool prints_progress);
 
  private:
   void print_once(const Result& result, std::string_view note);
@@ -56,6 +58,8 @@ class RunTally {
   std::uint64_t empty_runs_ = 0;
   std::uint64_t faults_ = 0;
   std::uint64_t fired_ = 0;
+  wt::harness::calls::CoverageCounter covered_;
+  bool has_failed_run_ = false;
   bool prints_progress_ = false;
 };
 

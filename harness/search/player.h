@@ -75,6 +75,8 @@ struct Played {
   faults::Passes own_passes{};
   std::set<std::string> user_points{};  // The other own points are those of wavetank::rdkafka.
   bool has_simulated_clients = false;
+  // The occurrences at which the outage of a call would strike, by its name, if the run lists its steps.
+  std::map<std::string, std::vector<std::uint64_t>> call_occurrences{};
   std::uint64_t effects_hash = 0;  // It covers the times of the processes' effects.
   TimeNs last_input_ns = 0;
   bool is_restless = false;  // Effects went on for as long as the run allowed.

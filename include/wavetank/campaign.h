@@ -14,8 +14,10 @@
 // answered, whatever time that takes. docs/campaigns/campaigns.md is the guide.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -47,7 +49,8 @@ class WAVETANK_API Run {
   bool fault(const std::string& name);
   // A number from 0 to bound - 1, drawn from the seed.
   std::uint64_t below(std::uint64_t bound);
-  // The end of all faults: brokers come back, links are whole, every partition has its leader.
+  // Ends the faults of the cluster, the clients and the processes: brokers come back, links are whole, and
+  // every partition has its leader. fault() can still return true afterwards.
   void heal();
   // Keys, values and the values of headers are any bytes.
   struct Record {
@@ -118,6 +121,7 @@ class WAVETANK_API SimulatedClient {
   std::string name_;
   std::string error_;
   mutable bool has_unchecked_poll_ = false;
+  Duration longest_timeout_{0};  // of those that its options have raised above their defaults
 };
 
 struct ProducerOptions {
@@ -125,6 +129,11 @@ struct ProducerOptions {
   Acks acks = Acks::all;
   std::optional<bool> idempotent{};  // By default, a producer with Acks::all is.
   std::string transactional_id{};
+  // The producer sends a request again after the first, and send() gives up after the second. The
+  // constructor, send_offset(), commit() and abort() give up after a minute.
+  Duration request_timeout = std::chrono::seconds(2);
+  Duration delivery_timeout = std::chrono::seconds(20);
+  Duration transaction_timeout = std::chrono::seconds(20);
 };
 
 // A Kafka producer. It is idempotent by default, and transactional with an id.
@@ -155,21 +164,42 @@ class WAVETANK_API Producer : public SimulatedClient {
   void start(const ProducerOptions& options);
 };
 
-// The three consumers read only committed records, from the start. poll() returns all that can be read now,
-// and nothing if it fails. So that this cannot pass for an empty topic, a run fails as "poll.unchecked" if
-// a consumer's last poll() failed after Run::heal() and nobody has called error(). try_poll() tells a
-// failure.
+// The three consumers read from the start, and by default only committed records. poll() returns all that can
+// be read now, and nothing if it fails. So that this cannot pass for an empty topic, a run fails as
+// "poll.unchecked" if a consumer's last poll() failed after Run::heal() and nobody has called error().
+// try_poll() tells a failure. A poll gives up after 30 s, or after twice the longest timeout that the
+// consumer's options have raised.
+
+enum class IsolationLevel { read_committed, read_uncommitted };
+
+struct ConsumerOptions {
+  IsolationLevel isolation_level = IsolationLevel::read_committed;
+  Duration request_timeout = std::chrono::seconds(2);  // It covers fetches and commits, but not heartbeats.
+  // The group keeps a dead member's partitions so long. By default, brokers refuse less than 6 s.
+  Duration session_timeout = std::chrono::seconds(6);
+};
 
 // A member of a consumer group.
 class WAVETANK_API Consumer : public SimulatedClient {
  public:
   Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
   Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics);
+  Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
+           const ConsumerOptions& options);
+  Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics,
+           const ConsumerOptions& options);
   ~Consumer();
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // False when the group has given its partitions to others.
   bool commit();
+};
+
+// The session timeout is the group's config share.session.timeout.ms.
+struct ShareConsumerOptions {
+  IsolationLevel isolation_level =
+      IsolationLevel::read_committed;                  // The consumer sets it for its whole group.
+  Duration request_timeout = std::chrono::seconds(2);  // It covers fetches and acknowledgements.
 };
 
 // A member of a share group. A polled record stays locked until it is acknowledged or its lock expires.
@@ -178,6 +208,10 @@ class WAVETANK_API ShareConsumer : public SimulatedClient {
   enum class Acknowledgement { accept, release, reject };
   ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
   ShareConsumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics);
+  ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
+                const ShareConsumerOptions& options);
+  ShareConsumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics,
+                const ShareConsumerOptions& options);
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // The first acknowledges all polled records, and the second those with that value.
@@ -197,6 +231,10 @@ struct PulsarProducerOptions {
   std::string access_mode = "Shared";  // The others are Exclusive, WaitForExclusive and ExclusiveWithFencing.
   bool transactional = false;
   PulsarSchemaInfo schema{};
+  // send() gives up after the second, and every other call after the first.
+  Duration operation_timeout = std::chrono::seconds(30);
+  Duration send_timeout = std::chrono::seconds(20);
+  Duration transaction_timeout = std::chrono::seconds(20);
 };
 
 class WAVETANK_API PulsarProducer : public SimulatedClient {
@@ -217,6 +255,8 @@ class WAVETANK_API PulsarProducer : public SimulatedClient {
 struct PulsarConsumerOptions {
   std::string type = "Exclusive";  // The others are Shared, Failover and Key_Shared.
   PulsarSchemaInfo schema{};
+  Duration operation_timeout =
+      std::chrono::seconds(30);  // The constructor and acknowledge() give up after it.
 };
 
 // It decodes the entry format `kafka`, as a real consumer does only with Kafka's payload processor.
@@ -249,7 +289,8 @@ class WAVETANK_API PulsarConsumer : public SimulatedClient {
 // One fault: an action at one occurrence of a fault point.
 struct Fault {
   std::string point{};
-  // It is empty for a fault that has a name in `point`: one of Run::fault, or one that is aimed at a Process.
+  // It is empty for a fault that has a name in `point`: one of Run::fault, one that is aimed at a Process, or
+  // the outage of a simulated client's call, such as "outage: lose responses to Producer::commit".
   std::string action{};
   std::uint64_t nth = 1;      // The occurrences count from 1.
   std::string api{};          // Only requests of this Kafka API or Pulsar command count as occurrences.
@@ -272,6 +313,25 @@ struct Failure {
   std::string evidence{};
 };
 
+// What the runs have reached. It decides no verdict.
+struct Coverage {
+  // A call has had its effect if a broker has carried out its request, as with a commit whose response is
+  // lost. The effect is unknown if a broker has died over the request, or has given an error that can follow
+  // the work.
+  enum class Outcome { success, failure_without_effect, failure_with_effect, failure_with_unknown_effect };
+  struct Call {
+    std::string client{};  // "Producer"
+    // "commit". A constructor has the name of its client, and a transactional Kafka producer's is
+    // "Producer with an id". send_record() counts as "send", and try_poll() as "poll".
+    std::string name{};
+    std::map<Outcome, std::uint64_t> runs{};  // The outcomes that have occurred, with their numbers of runs.
+    std::vector<Outcome> missing{};           // Those that a fault can produce, and that no run has had.
+  };
+  std::vector<Call> calls{};  // It has the calls of each kind of client that the function has used.
+  // The number of runs that have reached each Run::expect, for up to 1000 names of checks.
+  std::map<std::string, std::uint64_t> expectations{};
+};
+
 struct WAVETANK_API Result {
   std::uint64_t runs = 0;
   std::vector<Failure> failures{};  // one for each check, or for each finding of with_oracle()
@@ -281,6 +341,7 @@ struct WAVETANK_API Result {
   std::vector<std::string> notes{};
   // For a program with processes, these lines say what was compared, and what was not judged or not tried.
   std::string summary{};
+  Coverage coverage{};  // The report of a pass has it as a table.
   [[nodiscard]] bool ok() const;
   std::string report() const;
 };
@@ -288,7 +349,7 @@ struct WAVETANK_API Result {
 // First a run without a fault, and then the search of `wavetank explore`. Each fault that a Process and its
 // requests can meet is tried at a few places. The function's own points, the APIs of its simulated clients
 // and the cluster's fault points follow, each with every action that makes sense there. Then come random
-// pairs.
+// pairs, and last the outages that make each call of a simulated client fail, without its effect and with it.
 struct WAVETANK_API Campaign {
   Options cluster{};                    // of each run; clock, drive and recording are set here
   int passes = 2;                       // occurrences of each point that get a fault
@@ -307,7 +368,8 @@ struct WAVETANK_API Campaign {
   // run() leaves out the faults whose names begin with these words, such as "zombie" or "cluster:".
   std::vector<std::string> without{};
   std::string promises{};  // with_oracle() reads this text as `explore --promises` reads its file.
-  bool print_progress = true;
+  bool print_progress =
+      true;  // It also prints the coverage of a pass: that of run_with() when the campaign ends.
   // The clock begins here, by default on 1 January 2020, unless `cluster` has a date.
   TimePoint date = TimePoint(std::chrono::seconds(1'577'836'800));
   // Whatever a Process changes outside its folder is private to its run, and outside_ports is refused.

@@ -26,11 +26,20 @@ class Observation::Audience final : public Observer, public std::enable_shared_f
   void on_kafka_request(const kafka::RequestContext& request) override {
     for (Observer* const one : all) one->on_kafka_request(request);
   }
+  void on_kafka_result(const kafka::RequestContext& request, const kafka::Reply& reply) override {
+    for (Observer* const one : all) one->on_kafka_result(request, reply);
+  }
   void on_kafka_response(const kafka::RequestContext& request, const kafka::Reply& reply) override {
     for (Observer* const one : all) one->on_kafka_response(request, reply);
   }
   void on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override {
     for (Observer* const one : all) one->on_pulsar_command(subject, frame);
+  }
+  void on_pulsar_request(std::uint64_t connection, const pulsar::Frame& frame) override {
+    for (Observer* const one : all) one->on_pulsar_request(connection, frame);
+  }
+  void on_pulsar_result(std::uint64_t connection, const Slice& head) override {
+    for (Observer* const one : all) one->on_pulsar_result(connection, head);
   }
   void on_append(const broker::Partition& leader, const formats::Entry& entry,
                  const broker::AdmissionOptions& sender) override {

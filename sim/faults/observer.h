@@ -91,14 +91,20 @@ class Observer {
                              std::int32_t /*correlation_id*/) {}
   virtual void on_pulsar_send(std::uint32_t /*send*/, const Slice& /*entry*/) {}
 
-  // A Produce on the fast path has none of the next three events. No rule has seen the request yet.
+  // A Produce on the fast path has none of the next four events. No rule has seen the request yet.
   virtual void on_kafka_arrival(const kafka::RequestContext& /*request*/) {}
   // A request is about to be handled.
   virtual void on_kafka_request(const kafka::RequestContext& /*request*/) {}
+  // The handler has made this response, which a rule may still lose or change.
+  virtual void on_kafka_result(const kafka::RequestContext& /*request*/, const kafka::Reply& /*reply*/) {}
   // The response leaves over an open connection, as the rules have left it.
   virtual void on_kafka_response(const kafka::RequestContext& /*request*/, const kafka::Reply& /*reply*/) {}
   // Only the commands of real clients are reported, apart from the frequent SEND, ACK and FLOW.
   virtual void on_pulsar_command(const pulsar::CommandSubject& /*subject*/, const pulsar::Frame& /*frame*/) {}
+  // A command of any client is about to be handled.
+  virtual void on_pulsar_request(std::uint64_t /*connection*/, const pulsar::Frame& /*frame*/) {}
+  // The broker has made a frame, which a rule may still lose or change. `head` has its sizes and its command.
+  virtual void on_pulsar_result(std::uint64_t /*connection*/, const Slice& /*head*/) {}
   // These return a number for on_response(), which is not called if the server dies first.
   virtual std::size_t on_registry_request(const http::Request& /*request*/, std::string_view /*subject*/) {
     return 0;

@@ -9,7 +9,7 @@ static void shipping(sim::Run& run) {
   run.cluster().create_topic("orders");
   sim::Producer shop(run);
   const bool accepted = shop.send("orders", "order 1").has_value();
-  run.heal();  // Remove all faults and wait until the cluster has recovered.
+  run.heal();  // End the cluster's faults, and wait until it has recovered.
   run.expect(!accepted || !run.records("orders").empty(), "order.lost");
 }
 

@@ -115,6 +115,7 @@ nav:
           - Control functions: reference/control-functions.md
       - Searches:
           - Explore: reference/explore.md
+          - Simulated clients: reference/simulated-clients.md
           - The oracle and promises: reference/oracle.md
           - Processes: reference/processes.md
           - Peers: reference/peers.md

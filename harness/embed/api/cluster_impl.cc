@@ -192,14 +192,23 @@ json::object ClusterImpl::tell(const json::object& request) {
   return unwrap(session_->execute(request_text(request)));
 }
 
-std::string ClusterImpl::execute_for_client(const json::object& request) {
+std::string ClusterImpl::execute_for_client(const json::object& request, Duration longest_timeout) {
   // It outlasts the clients' own timeouts, so that the program gets their errors.
   constexpr wt::DurationNs kPatience_ns = 5 * wt::kMinute_ns;
+  // A call may wait for each broker in turn, and then for its last request.
+  const wt::DurationNs longer_ns = (2 + options_.brokers) * longest_timeout.count();
   check_callable(true);
-  if (options_.clock != Clock::frozen) return session_->execute(request_text(request), kPatience_ns);
+  if (options_.clock != Clock::frozen)
+    return session_->execute(request_text(request), kPatience_ns + longer_ns);
   std::string response = session_->execute_at_start(request_text(request));
-  if (!wt::cluster::parse_answer(response).contains("pending")) return response;
-  throw Error(ErrorCode::timed_out, "The client's call has not ended. " + session_->waiting_report());
+  for (wt::DurationNs waited_ns = 0;; waited_ns += wt::kSecond_ns) {
+    const json::object answer = wt::cluster::parse_answer(response);
+    const json::value* const operation = answer.if_contains("pending");
+    if (operation == nullptr) return response;
+    if (waited_ns >= longer_ns || !session_->advance(wt::kSecond_ns).ok())
+      throw Error(ErrorCode::timed_out, "The client's call has not ended. " + session_->waiting_report());
+    response = session_->query(request_text({{"get", "operation"}, {"id", *operation}}));
+  }
 }
 
 json::object ClusterImpl::ask(const json::object& question) {

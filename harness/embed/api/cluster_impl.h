@@ -50,7 +50,7 @@ class ClusterImpl {
   json::object ask(const json::object& question);
   json::object ask(const char* what);
   // Returns the response to a simulated client's command, for which a frozen clock advances if it must.
-  std::string execute_for_client(const json::object& request);
+  std::string execute_for_client(const json::object& request, Duration longest_timeout);
   // For what has no JSON: throws from inside a predicate, and after a finding unless `looking`.
   void check_callable(bool looking);
   void await_leaders(const std::string& topic);

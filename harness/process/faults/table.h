@@ -60,11 +60,15 @@ enum class Kind : std::uint8_t {
   pause,         // See pauses.h.
   own,
   point,
+  // These two last for one call of a campaign's simulated client.
+  lost_requests,
+  lost_responses,
 };
 
 // What a fault strikes: a client's request, the replicas behind a Produce, a process inside the simulation,
-// the loaded input, a point that the user's function declares, or one of the cluster's inner points.
-enum class Subject : std::uint8_t { request, replicas, process, input, program, cluster };
+// the loaded input, a point that the user's function declares, one of the cluster's inner points, or a call
+// of a simulated client.
+enum class Subject : std::uint8_t { request, replicas, process, input, program, cluster, call };
 
 // The records in work for which a fault has a class of its own. A client library recovers from some faults by
 // itself, and then only its earlier and concurrent requests matter. Nothing can overtake the last record.
@@ -207,6 +211,10 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.
     {Kind::point, "fault of the cluster", Subject::cluster, Situations::all, 0, "", 3'000},
+    {Kind::lost_requests, "outage: lose requests of", Subject::call, Situations::all,
+     loses_request | lasts | of_outage_stage, "drop_request"},
+    {Kind::lost_responses, "outage: lose responses to", Subject::call, Situations::all,
+     loses_response | lasts | of_outage_stage, "drop_answer"},
 });
 inline constexpr std::string_view kFormerRebalanceName = "deliver twice at";
 

@@ -93,6 +93,11 @@ WAVETANK_BIND_ONLY(wavetank::sim::Failure, &wavetank::sim::Failure::check, &wave
                    &wavetank::sim::Failure::times, &wavetank::sim::Failure::injected,
                    &wavetank::sim::Failure::repeat, &wavetank::sim::Failure::timeline,
                    &wavetank::sim::Failure::recording);
+WAVETANK_BIND_ONLY(wavetank::sim::ProducerOptions, &wavetank::sim::ProducerOptions::acks,
+                   &wavetank::sim::ProducerOptions::idempotent,
+                   &wavetank::sim::ProducerOptions::transactional_id);
+WAVETANK_BIND_ONLY(wavetank::sim::PulsarConsumerOptions, &wavetank::sim::PulsarConsumerOptions::type,
+                   &wavetank::sim::PulsarConsumerOptions::schema);
 WAVETANK_BIND_ONLY(wavetank::sim::PulsarProducerOptions, &wavetank::sim::PulsarProducerOptions::access_mode,
                    &wavetank::sim::PulsarProducerOptions::transactional);
 WAVETANK_BIND_ONLY(wavetank::sim::Result, &wavetank::sim::Result::runs, &wavetank::sim::Result::failures,

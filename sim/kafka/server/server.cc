@@ -514,6 +514,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     reply = co_await inner(context);
   }
   trace_stale_producer(context, reply);
+  if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_result(context, reply);
   co_return reply;
 }
 

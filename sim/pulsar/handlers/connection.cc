@@ -106,6 +106,8 @@ Task<bool> Connection::next_frame(FrameBuffer& frames) {
 }
 
 bool Connection::handle(const Frame& frame) {
+  if (Observer* const observer = process_.kernel().observer())
+    observer->on_pulsar_request(stream_.id(), frame);
   if ((this->*find_handler(frame.type))(frame)) return true;
   // The diagnosis has named the fencing itself.
   if (static_cast<CommandType>(frame.type) == CommandType::send) {
@@ -208,6 +210,8 @@ void Connection::detach_clients() {
 // --- bytes out ---
 
 void Connection::send(SliceList frames) {
+  if (Observer* const observer = process_.kernel().observer(); observer != nullptr && !frames.empty())
+    observer->on_pulsar_result(stream_.id(), frames.front());
   if (ended_) return;
   if (response_faults_ != nullptr) return response_faults_->send(std::move(frames));
   write(std::move(frames));

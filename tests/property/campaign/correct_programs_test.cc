@@ -1,5 +1,5 @@
-// No sequence of public calls fails the judge of a campaign. It has no faults and only two values, so the
-// judge must tell records apart by their sends.
+// No sequence of public calls fails the judge of a campaign. It has only two values, so the judge must tell
+// records apart by their sends.
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -12,6 +12,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "harness/campaign/call_table.h"
+#include "sim/kernel/random.h"
 #include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "wavetank/campaign.h"
@@ -265,7 +267,22 @@ class RandomProgram {
   std::optional<sim::PulsarConsumer> subscriber_;
 };
 
+// Returns an outage at an early occurrence of about every third call.
+std::vector<sim::Fault> draw_outages(std::uint64_t seed) {
+  namespace calls = wt::harness::calls;
+  wt::RandomStream random(seed);
+  std::vector<sim::Fault> outages;
+  for (const calls::CallRow& row : calls::kCalls) {
+    const auto kind = calls::kOutages.at(random.below(calls::kOutages.size()));
+    if (calls::can_have(row, kind) && random.below(3) == 0)
+      outages.push_back({calls::call_fault(kind, row).stem, "", 1 + random.below(3)});
+  }
+  return outages;
+}
+
 TEST_CASE("no random sequence of public calls fails the judge", "[merge]") {
+  const bool has_outages = GENERATE(false, true);
+  std::size_t struck = 0;
   const std::filesystem::path folder =
       std::filesystem::temp_directory_path() / absl::StrCat("wavetank-programs-", std::random_device()());
   std::filesystem::create_directory(folder);
@@ -277,16 +294,19 @@ TEST_CASE("no random sequence of public calls fails the judge", "[merge]") {
     const bool is_shared = seed % 4 != 0;
     if (!is_shared) campaign.cluster.log_kind = LogKind::replicated;
     if (seed % 3 == 0) campaign.cluster.load = {(folder / "start.jsonl").string()};
+    const std::vector<sim::Fault> faults = has_outages ? draw_outages(seed) : std::vector<sim::Fault>();
     std::string log;
     const sim::Result result = campaign.run_with(
         [&](sim::Run& run) {
           log.clear();
           RandomProgram(run, folder, log).play(is_shared);
         },
-        {});
+        faults);
+    struck += faults.size() - result.unreached.size();
     INFO("seed " << seed << ": " << log << "\n" << result.report());
     CHECK(result.ok());
   }
+  CHECK((struck > 50) == has_outages);
   std::filesystem::remove_all(folder);
 }
 
