@@ -1,6 +1,7 @@
 #include "harness/replay/fuzzer/draft.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_split.h"
 #include "harness/replay/fuzzer/campaign.h"
@@ -31,6 +32,22 @@ void add_act(Draft& draft) {
   }
   if (draft.has_coincidences) add_coincidence(draft);
   let_clients_work(draft);
+}
+
+// These steps come last and have a stream of their own, so that they displace no other work of a seed.
+void add_aftermath(Draft& draft, std::uint64_t seed) {
+  const RandomStream main = std::exchange(
+      draft.random,
+      RandomStream(
+          fold64(hash_text(draft.is_replicated ? "campaign.replicated.late" : "campaign.late"), seed)));
+  const std::size_t earlier_steps = draft.plan.steps.size();
+  for (std::int64_t left = draft.one_in(3) ? draft.between(1, 3) : 0; left > 0; --left) add_takeover(draft);
+  if (draft.one_in(8)) let_timers_fire(draft);
+  for (DrawnClient& client : draft.clients) {
+    if (!client.unfinished.empty()) finish_round(draft, client);
+  }
+  if (draft.plan.steps.size() > earlier_steps) draft.pass(500, 1'500);
+  draft.random = main;
 }
 
 object draw_minority(Draft& draft) {
@@ -71,14 +88,8 @@ Trial drawn_trial(std::uint64_t seed, bool is_replicated) {
     add_act(draft);
     if (left > 1) add_waiting_rules(draft);
   }
-  // These have a stream of their own, so a change of their tables leaves the earlier steps of each seed
-  // alone.
-  RandomStream late(fold64(hash_text(is_replicated ? "campaign.replicated.late" : "campaign.late"), seed));
-  std::swap(draft.random, late);
-  for (std::int64_t left = draft.one_in(3) ? draft.between(1, 3) : 0; left > 0; --left) add_takeover(draft);
-  if (draft.one_in(8)) let_timers_fire(draft);
-  std::swap(draft.random, late);
   finish_clients(draft);
+  add_aftermath(draft, seed);
   add_judge(draft);
   erase_flawed_steps(draft.plan);
   return {"seed " + std::to_string(seed), std::move(draft.plan)};

@@ -106,8 +106,14 @@ void replace_client(Draft& draft, DrawnClient& client) {
   add_successor(draft, client);
 }
 
+// Both run for a while, as in a rolling upgrade.
 void join_client(Draft& draft, DrawnClient& client) {
   add_successor(draft, client);
+  take_turn(draft, draft.clients.front());
+  draft.pass(100, 600);
+  take_turn(draft, draft.clients.back());
+  if (!client.options.empty() && draft.one_in(2))
+    draft.try_to({{"do", "remove_client"}, {"client", client.name}});
 }
 
 void replace_leaders(Draft& draft, DrawnClient& client) {
@@ -132,7 +138,7 @@ struct TakeoverRow {
 
 constexpr auto kTakeoverRows = std::to_array<TakeoverRow>({
     {4, Needs::nothing, replace_client},
-    {1, Needs::nothing, join_client},
+    {3, Needs::nothing, join_client},
     {5, Needs::nothing, replace_leaders},
     {2, Needs::nothing, replace_broker},
 });
