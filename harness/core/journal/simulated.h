@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,13 @@ struct ListenerSpec {
   std::string name;  // such as "kafka:1": protocol and broker id
   NodeId node = 0;   // where connections go …
   Service service = Service::kafka;
+};
+
+// What brokers do in the background, and so perhaps after they have responded.
+struct BrokerWork {
+  enum class Kind : std::uint8_t { metadata, opening, markers };
+  Kind kind = Kind::metadata;
+  std::int32_t broker = -1;  // -1: all of them
 };
 
 class Simulated {
@@ -45,8 +53,10 @@ class Simulated {
                                    const std::string& /*host*/) {
     return "";
   }
-  // Returns the call after which brokers learn of no change for so long, or nothing likewise.
-  virtual std::string metadata_lag(DurationNs /*lag_ns*/) { return ""; }
+  // Returns what brokers will do in the background after this Kafka request, which lacks its length.
+  virtual std::vector<BrokerWork> work_after(std::span<const std::uint8_t> /*request*/) { return {}; }
+  // Returns the call after which that work waits for so long, or nothing likewise.
+  virtual std::string lag_of(const BrokerWork& /*work*/, DurationNs /*lag_ns*/) { return ""; }
   // Whether more of a client's requests wait behind the one that is parked on this connection (park timers
   // with this tag). A service that reads ahead must count what it has read and not begun.
   virtual bool queued_behind(ConnectionId connection) { return streams().external_backlog(connection) > 0; }

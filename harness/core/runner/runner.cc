@@ -230,9 +230,13 @@ void Runner::introduce(ConnectionId connection, const std::string& principal) {
   if (!call.empty()) record_and_execute(call);
 }
 
-void Runner::delay_metadata(DurationNs wall_ns) {
+std::vector<BrokerWork> Runner::work_after(std::span<const std::uint8_t> request) {
+  return boundary_.simulated().work_after(request);
+}
+
+void Runner::delay_work(const BrokerWork& work, DurationNs wall_ns) {
   const auto lag_ns = static_cast<DurationNs>(static_cast<double>(wall_ns) * options_.rate);
-  if (const std::string call = boundary_.simulated().metadata_lag(lag_ns); !call.empty())
+  if (const std::string call = boundary_.simulated().lag_of(work, lag_ns); !call.empty())
     record_and_execute(call);
 }
 

@@ -93,8 +93,9 @@ class Runner final : private OutputReceiver {
               absl::FunctionRef<void(ConnectionId)> adopt);
   // Names the principal of a client's certificate. It must come before the connection's first bytes.
   void introduce(ConnectionId connection, const std::string& principal);
-  // For this wall time, brokers respond to administrative requests without learning of their effect.
-  void delay_metadata(DurationNs wall_ns);
+  // See Simulated::work_after().
+  std::vector<BrokerWork> work_after(std::span<const std::uint8_t> request);
+  void delay_work(const BrokerWork& work, DurationNs wall_ns);
   bool is_kafka(std::size_t listener) const;
   // Delivers one batch, and returns the wall time that the simulation spent on it. `inputs` ends up ordered
   // by connection, without those that follow a reset or belong to a connection that the simulation has

@@ -1,6 +1,7 @@
 #include "harness/core/simulation/simulated_cluster.h"
 
 #include "harness/core/journal/json_access.h"
+#include "harness/core/simulation/broker_lag.h"
 #include "harness/core/simulation/controller_listeners.h"
 #include "sim/broker/broker.h"
 #include "sim/cluster/controller_ports.h"
@@ -108,24 +109,18 @@ bool SimulatedCluster::take_moved_ports(std::string_view request) {
   return true;
 }
 
-std::string SimulatedCluster::metadata_lag(DurationNs lag_ns) {
-  return cluster::json::serialize(cluster::json::object{{"metadata_lag_ns", lag_ns}});
+std::vector<BrokerWork> SimulatedCluster::work_after(std::span<const std::uint8_t> request) {
+  return broker_work_after(request, cluster_);
 }
 
-std::optional<DurationNs> SimulatedCluster::metadata_lag_in(std::string_view request) {
-  if (!request.starts_with(R"({"metadata_lag_ns":)")) return std::nullopt;
-  const StatusOr<cluster::json::object> call = cluster::parse_object(request);
-  if (!call.ok()) return std::nullopt;
-  return std::max<DurationNs>(0, json_access::number_at(*call, "metadata_lag_ns"));
+std::string SimulatedCluster::lag_of(const BrokerWork& work, DurationNs lag_ns) {
+  return BrokerLag{work, lag_ns}.call();
 }
 
-bool SimulatedCluster::take_metadata_lag(std::string_view request) {
-  const std::optional<DurationNs> lag_ns = metadata_lag_in(request);
-  if (!lag_ns) return false;
-  for (const std::int32_t id : cluster_.broker_ids()) {
-    if (broker::Broker* const broker = cluster_.broker(id)) broker->follower().lag(*lag_ns);
-  }
-  return true;
+bool SimulatedCluster::take_lag(std::string_view request) {
+  const std::optional<BrokerLag> lag = BrokerLag::in_call(request);
+  if (lag) lag->begin(cluster_);
+  return lag.has_value();
 }
 
 void SimulatedCluster::start_without_listeners() {

@@ -62,8 +62,7 @@ class SimulatedCluster final : public Simulated {
   std::string execute(std::string_view request) override {
     if (take_introduction(request) || take_moved_ports(request)) return R"({"ok":true})";
     if (told_) told_(request);
-    if (skipped_ms_in(request) || is_campaign_note(request) || take_metadata_lag(request))
-      return R"({"ok":true})";
+    if (skipped_ms_in(request) || is_campaign_note(request) || take_lag(request)) return R"({"ok":true})";
     std::string response = commands_.execute(request);
     if (executed_) executed_(response);
     return response;
@@ -78,9 +77,8 @@ class SimulatedCluster final : public Simulated {
   }
   std::string introduction(ConnectionId connection, const std::string& subject,
                            const std::string& host) override;
-  std::string metadata_lag(DurationNs lag_ns) override;
-  // Returns nothing for any other call.
-  static std::optional<DurationNs> metadata_lag_in(std::string_view request);
+  std::vector<BrokerWork> work_after(std::span<const std::uint8_t> request) override;
+  std::string lag_of(const BrokerWork& work, DurationNs lag_ns) override;
   // Brokers read ahead.
   bool queued_behind(ConnectionId connection) override {
     return Simulated::queued_behind(connection) || cluster_.read_ahead_bytes(connection) > 0;
@@ -90,7 +88,7 @@ class SimulatedCluster final : public Simulated {
   void start_once();
   bool take_introduction(std::string_view request);
   bool take_moved_ports(std::string_view request);
-  bool take_metadata_lag(std::string_view request);
+  bool take_lag(std::string_view request);
   std::size_t first_extra() const {
     return broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);
   }

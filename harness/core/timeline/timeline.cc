@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/journal/json_access.h"
+#include "harness/core/simulation/broker_lag.h"
 #include "harness/core/timeline/client_troubles.h"
 #include "harness/core/timeline/cluster_events.h"
 #include "harness/core/timeline/cluster_state.h"
@@ -188,9 +189,10 @@ void Timeline::on_execute(std::string_view request) {
   if (const std::optional<std::int64_t> skipped_ms = skipped_ms_in(request))
     return add_skipped_time(*skipped_ms);
   if (is_campaign_note(request)) return take_note(request);
-  if (const std::optional<DurationNs> lag_ns = SimulatedCluster::metadata_lag_in(request)) {
-    events_.add(TimelineEvent::Kind::broker, "brokers",
-                "get no metadata for " + seconds_text(*lag_ns) + " s");
+  if (const std::optional<BrokerLag> lag = BrokerLag::in_call(request)) {
+    const std::string who = lag->work.broker < 0 ? "brokers" : "broker " + std::to_string(lag->work.broker);
+    const std::string effect = lag->work.broker < 0 ? lag->effect() : "gets no metadata";
+    events_.add(TimelineEvent::Kind::broker, who, effect + " for " + seconds_text(lag->lag_ns) + " s");
     return;
   }
   diagnosis_reuses_ = 0;

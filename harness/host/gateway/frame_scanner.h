@@ -36,6 +36,12 @@ class FrameScanner {
     }
     position_ -= std::min(position_, bytes.size());
   }
+  // Inside `on_frame`, returns as much of the frame as the same bytes have, or nothing if its head is split.
+  std::span<const std::uint8_t> frame_in(std::span<const std::uint8_t> bytes) const {
+    if (position_ < head_.size() || length_ < head_.size()) return {};
+    const std::size_t begin = position_ - head_.size();
+    return bytes.subspan(begin, std::min<std::size_t>(length_, bytes.size() - begin));
+  }
   bool is_http() const noexcept { return is_http_; }
 
  private:

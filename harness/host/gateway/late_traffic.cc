@@ -1,8 +1,9 @@
 #include "harness/host/gateway/late_traffic.h"
 
 #include <algorithm>
-#include <string_view>
+#include <string>
 
+#include "harness/host/system/test_run.h"
 #include "sim/formats/byte_reader.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/wire/command_types.h"
@@ -10,11 +11,11 @@
 namespace wt::harness {
 namespace {
 
-// A broker forwards these to the controller, and learns of their effect from the metadata log.
-constexpr auto kMetadataChanges = std::to_array<std::string_view>(
-    {"CreateTopics", "DeleteTopics", "CreatePartitions", "CreateAcls", "DeleteAcls", "AlterConfigs",
-     "IncrementalAlterConfigs", "ElectLeaders", "AlterPartitionReassignments", "AlterClientQuotas",
-     "AlterUserScramCredentials", "UpdateFeatures", "UnregisterBroker"});
+PauseSite site_of_work(const BrokerWork& work) {
+  if (work.kind == BrokerWork::Kind::opening) return site_opening;
+  if (work.kind == BrokerWork::Kind::markers) return site_markers;
+  return work.broker < 0 ? site_metadata : site_one_broker;
+}
 
 // Behind the length of the command, its first field is the type.
 const char* pulsar_command_in(const FrameScanner::Head& head) {
@@ -42,7 +43,8 @@ void LateTraffic::Direction<Item>::release(TimeNs now_ns, std::vector<Item>& due
   held_bytes = 0;
 }
 
-DurationNs LateTraffic::pass_request(Link& link, const FrameScanner::Head& head) {
+DurationNs LateTraffic::pass_request(Link& link, const FrameScanner::Head& head,
+                                     std::span<const std::uint8_t> frame) {
   constexpr std::size_t kMaxUnanswered = 1000;  // A Produce with acks=0 gets no response.
   constexpr DurationNs kRecovery_ns =
       50 * kMillisecond_ns;  // With real delays, a leader has to open its log.
@@ -54,9 +56,15 @@ DurationNs LateTraffic::pass_request(Link& link, const FrameScanner::Head& head)
   if (link.unanswered.size() == kMaxUnanswered) link.unanswered.pop_front();
   link.unanswered.emplace_back(reader.i32(), api->name);
   const DurationNs delay_ns = pauses_.pass(site_request, api->name);
-  if (!can_lag_ || std::ranges::count(kMetadataChanges, api->name) == 0) return delay_ns;
-  if (const DurationNs lag_ns = pauses_.pass(site_metadata, api->name)) {
-    runner_.delay_metadata(delay_ns + lag_ns);
+  if (!can_lag_) return delay_ns;
+  for (const BrokerWork& work : runner_.work_after(frame.empty() ? head : frame)) {
+    const PauseSite site = site_of_work(work);
+    if (site != site_metadata && !has_broker_pauses_in_test_run()) continue;
+    const std::string subject =
+        work.broker < 0 ? api->name : "broker " + std::to_string(work.broker) + " after " + api->name;
+    const DurationNs lag_ns = pauses_.pass(site, subject.c_str());
+    if (lag_ns == 0) continue;
+    runner_.delay_work(work, delay_ns + lag_ns);
     lags_until_ns_ = std::max(lags_until_ns_, wall_.monotonic_ns() + delay_ns + lag_ns + kRecovery_ns);
   }
   return delay_ns;
@@ -80,8 +88,9 @@ void LateTraffic::pass(std::vector<ConnectionInput>& inputs) {
     if (found == links_.end()) continue;
     Link& link = found->second;
     DurationNs delay_ns = 0;
-    link.in.frames.add(input.bytes.bytes(),
-                       [&](const auto& head) { delay_ns = std::max(delay_ns, pass_request(link, head)); });
+    link.in.frames.add(input.bytes.bytes(), [&](const auto& head) {
+      delay_ns = std::max(delay_ns, pass_request(link, head, link.in.frames.frame_in(input.bytes.bytes())));
+    });
     if (link.in.frames.is_http() && !input.bytes.empty()) delay_ns = pauses_.pass(site_request, "over HTTP");
     const std::size_t size_bytes = input.bytes.size();
     link.in.hold(std::move(input), size_bytes, now_ns + delay_ns);

@@ -15,7 +15,7 @@ namespace wt::harness {
 
 class LateTraffic {
  public:
-  // The metadata can lag only if the clock flows, and control calls can wait.
+  // The brokers' own work can lag only if the clock flows, and control calls can wait.
   LateTraffic(const PauseLink& pauses, Runner& runner, WallClock& wall, bool can_lag)
       : pauses_(pauses), runner_(runner), wall_(wall), can_lag_(can_lag) {}
 
@@ -28,7 +28,7 @@ class LateTraffic {
   void pass(std::vector<Output>& outputs);
   // Returns the wall time until something is due, or kNever_ns.
   DurationNs wait_ns() const;
-  // Unlike a client, a control call does not retry, so it waits until the brokers have their metadata.
+  // Unlike a client, a control call does not retry, so it waits until the brokers have caught up.
   bool holds_calls() const { return lags_until_ns_ != 0 && wall_.monotonic_ns() < lags_until_ns_; }
 
  private:
@@ -49,7 +49,7 @@ class LateTraffic {
     std::deque<std::pair<std::int32_t, const char*>> unanswered;  // Kafka's correlation ids and APIs
   };
 
-  DurationNs pass_request(Link& link, const FrameScanner::Head& head);
+  DurationNs pass_request(Link& link, const FrameScanner::Head& head, std::span<const std::uint8_t> frame);
   DurationNs pass_response(Link& link, const FrameScanner::Head& head) const;
 
   const PauseLink& pauses_;

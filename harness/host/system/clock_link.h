@@ -41,6 +41,8 @@ struct TestCounts {
 // The shim exports a function of this name without arguments. It returns a pointer to a PauseLink under
 // `wavetank test --max-delay`, and else null.
 #define WT_TEST_PAUSES_FUNCTION "wavetank_test_pauses_v1"
+// The shim exports the same function under this name too if it knows the sites from site_opening on.
+#define WT_TEST_BROKER_PAUSES_FUNCTION "wavetank_test_pauses_v2"
 
 // The kinds of place at which a test can have a pause. process/faults/pauses.h has their words.
 enum PauseSite {
@@ -53,6 +55,10 @@ enum PauseSite {
   site_handover,
   site_work,
   site_process,
+  // These are at a broker's own work.
+  site_opening,
+  site_markers,
+  site_one_broker,
   kPauseSites
 };
 

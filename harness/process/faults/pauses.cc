@@ -21,6 +21,9 @@ constexpr std::array<PauseRow, kPauseSites> kPauseRows = {{
     {site_handover, "handover of", "$0 loses $2 ms after its handover #$1"},
     {site_work, "work of", "$0 loses $2 ms amid its work, at step #$1"},
     {site_process, "process", "the process $0 stands still for $2 ms at its step #$1"},
+    {site_opening, "opening after", "the new leaders after $0 #$1 open their partitions $2 ms late"},
+    {site_markers, "markers after", "the markers after $0 #$1 are $2 ms late"},
+    {site_one_broker, "metadata of", "the metadata of $0 #$1 is $2 ms late"},
 }};
 static_assert(std::ranges::all_of(kPauseRows,
                                   [](const PauseRow& row) { return &kPauseRows.at(row.site) == &row; }));

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/core/simulation/broker_lag.h"
 #include "harness/replay/convert/loads.h"
 #include "sim/cluster/commands/rule_names.h"
 #include "sim/cluster/topic_names.h"
@@ -364,7 +365,8 @@ bool Draft::changes_nothing(const json::object& call) {
 }
 
 void Draft::on_call(std::string_view request) {
-  if (SimulatedCluster::metadata_lag_in(request)) return note("A lag of the brokers' metadata is left out.");
+  if (const std::optional<BrokerLag> lag = BrokerLag::in_call(request))
+    return note(std::string("A lag of ") + lag->subject() + " is left out.");
   const StatusOr<json::object> call = cluster::parse_object(request);
   if (!call.ok() || changes_nothing(*call)) return;
   const std::string word = text_at(*call, "do");

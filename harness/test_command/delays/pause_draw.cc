@@ -3,7 +3,6 @@
 #include <bit>
 
 #include "sim/kernel/hash.h"
-#include "sim/kernel/random.h"
 
 namespace wt::harness::launch {
 namespace {
@@ -11,7 +10,7 @@ namespace {
 using faults::Fault;
 
 // These are by PauseSite. A client speaks Kafka or Pulsar, so it has responses or messages.
-constexpr std::array<std::uint64_t, kPauseSites> kSiteWeights = {6, 6, 6, 3, 4, 4, 2, 2};
+constexpr std::array<std::uint64_t, kPauseSites> kSiteWeights = {6, 6, 6, 3, 4, 4, 2, 2, 2, 2, 1};
 
 template <class Range, class Weight>
 auto draw_weighted(RandomStream& random, const Range& range, Weight weight_of) {
@@ -43,6 +42,10 @@ std::int64_t draw_delay_ms(RandomStream& random, std::int64_t max_delay_ms) {
 
 }  // namespace
 
+bool outlasts_its_test(const Fault& pause) {
+  return faults::site_of(pause) == site_metadata || faults::site_of(pause) >= site_opening;
+}
+
 void PauseDraw::add(const process::PauseLog& log) {
   for (const process::PauseLog::Section& section : log.sections) known_.insert(section.name);
   for (const process::PauseLog::Site& site : log.sites) {
@@ -56,27 +59,40 @@ void PauseDraw::add(const process::PauseLog& log) {
   }
 }
 
+Fault PauseDraw::draw(RandomStream& random, std::span<const Sites> kinds, std::size_t first_kind,
+                      std::int64_t max_delay_ms) {
+  const Sites& sites = *draw_weighted(random, kinds, [&](const Sites& one) {
+    return one.empty() ? 0 : kSiteWeights.at(first_kind + static_cast<std::size_t>(&one - kinds.data()));
+  });
+  // A client has many threads of its own, which mostly pass on what a late request would delay too.
+  const auto weight_of = [](const auto& one) -> std::uint64_t { return one.second.is_background ? 1 : 4; };
+  const Fault& last_pass = draw_weighted(random, sites, weight_of)->second.last_pass;
+  Fault pause = last_pass.at(draw_pass(random, last_pass.nth));
+  pause.delay_ms = draw_delay_ms(random, max_delay_ms);
+  return pause;
+}
+
+// A broker's own work is drawn last and only where there is room, so that a seed keeps its other pauses
+// whether or not the cluster has such sites.
 std::vector<Fault> PauseDraw::pauses(std::uint64_t seed, std::int64_t max_delay_ms) const {
   constexpr std::uint64_t kMaxPauses = 3;
   static_assert(kMaxPauses <= kShimPausesOfSite);
+  const auto has_sites = [](std::span<const Sites> kinds) {
+    return !std::ranges::all_of(kinds, [](const Sites& one) { return one.empty(); });
+  };
   std::vector<Fault> all;
-  for (const auto& section : sections_) {
-    const std::array<Sites, kPauseSites>& kinds = section.second;
-    RandomStream random(fold64(hash_text(section.first), seed));
+  for (const auto& [section, kinds] : sections_) {
+    const std::span<const Sites> of_clients = std::span(kinds).first(site_opening);
+    const std::span<const Sites> of_brokers = std::span(kinds).subspan(site_opening);
+    RandomStream random(fold64(hash_text(section), seed));
     std::set<std::string> drawn;
-    for (std::uint64_t left = std::min(1 + random.below(kMaxPauses + 1), kMaxPauses); left > 0; --left) {
-      const Sites& sites = *draw_weighted(random, kinds, [&kinds](const Sites& one) {
-        return one.empty() ? 0 : kSiteWeights.at(static_cast<std::size_t>(&one - kinds.data()));
-      });
-      // A client has many threads of its own, which mostly pass on what a late request would delay too.
-      const auto weight_of = [](const auto& one) -> std::uint64_t {
-        return one.second.is_background ? 1 : 4;
-      };
-      const Fault& last_pass = draw_weighted(random, sites, weight_of)->second.last_pass;
-      Fault pause = last_pass.at(draw_pass(random, last_pass.nth));
-      pause.delay_ms = draw_delay_ms(random, max_delay_ms);
+    for (std::uint64_t left = std::min(1 + random.below(kMaxPauses + 1), kMaxPauses);
+         left > 0 && has_sites(of_clients); --left) {
+      Fault pause = draw(random, of_clients, 0, max_delay_ms);
       if (drawn.insert(pause.name()).second) all.push_back(std::move(pause));
     }
+    if (drawn.size() < kMaxPauses && has_sites(of_brokers))
+      all.push_back(draw(random, of_brokers, site_opening, max_delay_ms));
   }
   return all;
 }
