@@ -54,9 +54,10 @@ struct Catalogue {
   std::vector<WorkSpan> work;  // by cluster
   // Each of these has a run as it is, after those of the classes.
   std::vector<Fault> listed;
-  std::vector<Trial> outages;             // See outage_stage.h.
-  std::map<Kind, std::string> obstacles;  // Why this service does not get a kind of fault.
-  bool has_outage_stage = false;          // Only the oracle can tell how long a run with an outage must last.
+  std::map<std::string, std::string> tests;  // Under `wavetank test`, the test of each fault by its stem.
+  std::vector<Trial> outages;                // See outage_stage.h.
+  std::map<Kind, std::string> obstacles;     // Why this service does not get a kind of fault.
+  bool has_outage_stage = false;  // Only the oracle can tell how long a run with an outage must last.
   // The steps with flowing input, if a run without faults has had the usual result with that.
   std::shared_ptr<const Catalogue> flowing;
   bool is_repeatable = false;  // Its runs are a function of their seed and their faults.

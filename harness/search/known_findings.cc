@@ -54,8 +54,9 @@ bool has_no_other_harm(const Outcome& failure, const Outcome& earlier) {
 
 std::string brief_finding(const Finding& finding) {
   const Verdict& verdict = finding.example.verdict;
-  return absl::StrCat(oracle::verdict_name(verdict.kind), verdict.topic.empty() ? "" : " in ", verdict.topic,
-                      ", by ", counted(std::ssize(finding.faults), "fault"), " such as ",
+  const std::string& place = verdict.test.empty() ? verdict.topic : verdict.test;
+  return absl::StrCat(oracle::verdict_name(verdict.kind), place.empty() ? "" : " in ", place, ", by ",
+                      counted(std::ssize(finding.faults), "fault"), " such as ",
                       shell_quoted(finding.example.fault), ".");
 }
 

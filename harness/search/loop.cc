@@ -20,6 +20,7 @@ json::value job_to_json(const Job& job) {
                       {"cluster", job.trial.cluster},
                       {"seed", static_cast<std::int64_t>(job.trial.seed)},
                       {"flows", job.trial.has_flowing_input},
+                      {"test", job.trial.test},
                       {"purpose", static_cast<int>(job.purpose)},
                       {"is_thorough", job.is_thorough},
                       {"patient", job.patient},
@@ -28,8 +29,11 @@ json::value job_to_json(const Job& job) {
 
 Job job_from_json(const json::value& value) {
   const auto number = [&value](const char* name) { return static_cast<std::size_t>(number_at(value, name)); };
-  return {.trial = {faults::faults_from_json(member(value, "faults")), number("cluster"), number("seed"),
-                    flag_at(value, "flows")},
+  return {.trial = {.faults = faults::faults_from_json(member(value, "faults")),
+                    .cluster = number("cluster"),
+                    .seed = number("seed"),
+                    .has_flowing_input = flag_at(value, "flows"),
+                    .test = text_at(value, "test")},
           .purpose = static_cast<Job::Purpose>(number("purpose")),
           .is_thorough = flag_at(value, "is_thorough"),
           .patient = flag_at(value, "patient"),
@@ -142,6 +146,7 @@ class SearchLoop {
       Outcome outcome = *std::move(entry->second.second);
       outcome.fault = job.trial.name();
       outcome.seed = job.trial.seed;
+      outcome.verdict.test = job.trial.test;
       outcome.is_required = job.number < plan_.required();
       outcome.is_known = settings_.known && settings_.known->has(outcome);
       is_ended_ = is_ended_ || outcome.ends_search;

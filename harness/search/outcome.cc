@@ -38,7 +38,7 @@ json::object outcome_to_json(const Outcome& outcome) {
       {"course", outcome.course},
       {"further", !outcome.is_required},
       {"verdict", oracle::verdict_name(verdict.kind)},
-      {"topic", verdict.topic},
+      {"topic", verdict.test.empty() ? verdict.topic : verdict.test},
       {"message", as_utf8(verdict.sentence)},
       {"known_defect", verdict.known_defect},
       {"cause", as_utf8(verdict.cause)},
@@ -64,6 +64,9 @@ json::object outcome_to_json(const Outcome& outcome) {
       {"handover_copies", outcome.has_handover_copies},
       {"known", outcome.is_known}};
   if (!outcome.language.empty()) out["language"] = outcome.language;
+  if (!outcome.place.empty()) out["place"] = as_utf8(outcome.place);
+  if (!outcome.paste.empty()) out["paste"] = outcome.paste;
+  if (outcome.reads_after_refusal) out["reads_after_refusal"] = true;
   return out;
 }
 
@@ -99,7 +102,10 @@ Outcome outcome_from_json(const json::value& value) {
                     member(value, "recovers") != false},
       .has_handover_copies = flag_at(value, "handover_copies"),
       .is_known = flag_at(value, "known"),
-      .language = text_at(value, "language")};
+      .language = text_at(value, "language"),
+      .place = text_at(value, "place"),
+      .paste = text_at(value, "paste"),
+      .reads_after_refusal = flag_at(value, "reads_after_refusal")};
 }
 
 }  // namespace wt::harness::search

@@ -55,6 +55,10 @@ struct Outcome {
   bool ends_search = false;
   std::set<oracle::Excuse> excuses{};  // A stored result lacks them.
   std::string language{};              // of the rules, unless it is that of the summary
+  // Only `wavetank test` has these.
+  std::string place{};               // The file and the line at which the test has ended.
+  std::string paste{};               // Where the rules belong.
+  bool reads_after_refusal = false;  // The test has gone on to read although a write was refused.
 };
 
 // Whether two failures are one finding.

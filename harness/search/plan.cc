@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "harness/core/timeline/text.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 
@@ -16,7 +17,10 @@ namespace {
 // The result lists every run, so a search ends after so many.
 constexpr std::size_t kMaxFurtherRuns = 200'000;
 
-Status not_found(const std::string& sentence, const Settings& settings) {
+Status not_found(const std::string& sentence, const Catalogue& catalogue, const Settings& settings) {
+  if (!catalogue.tests.empty())
+    return make_status(StatusCode::kNotFound, sentence + "; a name looks like " +
+                                                  shell_quoted(catalogue.listed.front().name()) + ".");
   const bool lists = settings.front_end == FrontEnd::command;
   return make_status(StatusCode::kNotFound, sentence + (lists ? "; --list shows the faults." : "."));
 }
@@ -64,7 +68,7 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   plan.is_repeatable_ = catalogue.is_repeatable;
   for (const std::string& name : settings.only) {
     auto [trials, unknown] = find_trials(catalogue, name);
-    if (trials.empty()) return not_found("This test has no fault '" + unknown + "'", settings);
+    if (trials.empty()) return not_found("This test has no fault '" + unknown + "'", catalogue, settings);
     std::ranges::move(trials, back_inserter(plan.classes_));
   }
   std::vector<Trial> occurrences;
@@ -107,8 +111,12 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   std::erase_if(plan.others_, is_spared);
   const std::string option = settings.option("without");
   if (!unmatched.empty())
-    return not_found(option + ": no fault begins with '" + *unmatched.begin() + "'", settings);
-  if (has_faults && plan.classes_.empty()) return not_found(option + " leaves no fault to try", settings);
+    return not_found(option + ": no fault begins with '" + *unmatched.begin() + "'", catalogue, settings);
+  if (has_faults && plan.classes_.empty())
+    return not_found(option + " leaves no fault to try", catalogue, settings);
+  for (Trial& trial : plan.classes_) {
+    if (!catalogue.tests.empty()) trial.test = catalogue.tests.at(trial.faults.front().stem);
+  }
   if (plan.is_chosen_ && settings.tries_other_classes) {
     plan.first_sibling_ = plan.classes_.size();
     add_siblings(catalogue, plan.classes_);

@@ -133,6 +133,12 @@ StatusOr<Summary> summary_from_json(const json::value& value) {
                                 number_at(one, "recurrences"), flag_at(one, "confirmed"),
                                 text_at(one, "page"), texts_at(one, "others")});
   }
+  if (summary.is_of_tests()) {
+    // The format has the name of a test in place of a topic.
+    const auto take_test = [](Verdict& verdict) { verdict.test = std::exchange(verdict.topic, ""); };
+    for (Outcome& outcome : summary.outcomes) take_test(outcome.verdict);
+    for (Finding& finding : summary.findings) take_test(finding.example.verdict);
+  }
   return summary;
 }
 

@@ -6,11 +6,13 @@
 #include <algorithm>
 #include <array>
 #include <span>
+#include <tuple>
 #include <utility>
 
 #include "harness/core/timeline/text.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/summary.h"
+#include "harness/search/test_names.h"
 #include "harness/search/timeline_views.h"
 
 namespace wt::harness::search {
@@ -221,23 +223,44 @@ std::string folded_remarks(const Summary& summary) {
                                   " that no run covers. --json has every run.");
 }
 
-// A suite has many tests, so each kind of note has one entry. Only a doubt names every test.
+// A harmless note must not stand for another, so each test and line has its own.
+std::string note_lines(const std::vector<const Outcome*>& runs, const Summary& summary) {
+  constexpr std::size_t kMaxSentence_bytes = 200;
+  std::map<std::pair<std::string, std::string>, std::vector<const Outcome*>> by_place;
+  for (const Outcome* one : runs) by_place[{one->verdict.test, one->place}].push_back(one);
+  std::string text;
+  for (const auto& [place, all] : by_place) {
+    const Outcome& first = *all.front();
+    const std::string fault = name_within_test(first.fault, place.first);
+    text += indented(
+        absl::StrCat(shortened(first.verdict.sentence, place.first.size() + kMaxSentence_bytes), " [", fault,
+                     all.size() > 1 ? absl::StrCat(", and ", all.size() - 1, " more") : "", "]"));
+  }
+  return text + indented("Repeat:   " + only_option(*by_place.begin()->second.front(), summary));
+}
+
+// A test that reads on after a refused write may not have been told of it, so such notes come first.
 std::string notes_of_tests(const Summary& summary) {
-  std::map<std::pair<VerdictKind, std::string>, std::vector<const Outcome*>> notes;
+  std::map<std::tuple<bool, VerdictKind, std::string>, std::vector<const Outcome*>> notes;
   for (const Outcome& one : summary.outcomes) {
     const Verdict& verdict = one.verdict;
     if (verdict.kind != VerdictKind::passed && verdict.kind != VerdictKind::missed &&
         !oracle::is_failure(verdict.kind))
-      notes[{verdict.kind, verdict.cause + (oracle::is_doubt(verdict.kind) ? verdict.topic : "")}].push_back(
-          &one);
+      notes[{!one.reads_after_refusal, verdict.kind, verdict.cause}].push_back(&one);
   }
   std::string text;
   for (const auto& [key, all] : notes) {
     const Verdict& first = all.front()->verdict;
     const char* const label = first.known_defect.empty() ? "note" : "client";
-    text += headline(oracle::is_doubt(first.kind) ? "unjudged" : label,
-                     {.sentence = "In " + counted(std::ssize(all), "run") + ", " + first.cause + "."}) +
-            wrapped_text(first.sentence, 2) + indented("Repeat:   " + only_option(*all.front(), summary));
+    const char* const warning =
+        all.front()->reads_after_refusal
+            ? "a write was refused, but the test went on to read, so the error may have "
+              "been swallowed. Then "
+            : "";
+    text +=
+        headline(oracle::is_doubt(first.kind) ? "unjudged" : label,
+                 {.sentence = "In " + counted(std::ssize(all), "run") + ", " + warning + first.cause + "."}) +
+        note_lines(all, summary);
   }
   return text;
 }
@@ -375,6 +398,7 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
   for (const json::value& rule : example.rules)
     text += indented("Rule:     " + (summary.is_of_tests() ? rule_text(rule, example.language, "tank")
                                                            : rule_text(rule, summary.language)));
+  if (!example.paste.empty()) text += wrapped_text("Paste:    " + example.paste, 3);
   if (!example.steps.empty()) text += indented("Then:     " + example.steps);
   if (example.recording.empty()) return text;
   text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +

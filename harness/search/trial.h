@@ -27,6 +27,7 @@ struct Trial {
   // inconclusive. It has the outages, flowing input, and deploys, and the faults of the registry, of the disk
   // and during a recovery.
   bool is_in_outage_stage = false;
+  std::string test{};  // See Verdict::test. The name of each fault begins with it.
 
   // The names of its faults, joined by " + ".
   std::string name() const {

@@ -23,14 +23,13 @@
 #include "harness/process/supervisor/program.h"
 #include "harness/process/supervisor/result_caches.h"
 #include "harness/process/supervisor/workspace.h"
+#include "harness/test_command/frameworks/test_report.h"
 #include "harness/test_command/run_facts.h"
 #include "harness/test_command/surefire.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
 namespace {
-
-using Words = std::vector<std::string>;
 
 bool starts_as(const Words& command, const char* program, const char* verb) {
   return command.size() > 1 && std::filesystem::path(command[0]).filename() == program && command[1] == verb;

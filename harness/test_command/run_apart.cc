@@ -37,8 +37,11 @@ pid_t start_apart(const TestRun& run, const Start& start, const skip::Descriptor
   return process::spawn_child(spawn);
 }
 
-int await_apart(pid_t child) {
-  for (int status = 0; ending_signal() == 0; ::usleep(2000)) {
+int await_apart(pid_t child, const std::function<void()>& each_second = nullptr) {
+  constexpr unsigned kLooksPerSecond = 500;
+  unsigned looks = 0;
+  for (int status = 0; ending_signal() == 0; ::usleep(1'000'000 / kLooksPerSecond)) {
+    if (each_second && ++looks % kLooksPerSecond == 0) each_second();
     if (::waitpid(child, &status, WNOHANG) == child)
       return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   }
@@ -49,8 +52,8 @@ int await_apart(pid_t child) {
 
 }  // namespace
 
-int run_apart(const TestRun& run) {
-  return run_apart(run, {run.command, environment_with({})});
+int run_apart(const TestRun& run, const std::function<void()>& each_second) {
+  return await_apart(start_apart(run, {run.command, environment_with({})}, skip::Descriptor()), each_second);
 }
 
 int run_apart(const TestRun& run, const Start& start) {

@@ -10,7 +10,7 @@ namespace wt::harness::launch {
 
 // Both return the exit code, and leave all output in TestRun::output_file(). They may throw a
 // process::Problem.
-int run_apart(const TestRun& run);
+int run_apart(const TestRun& run, const std::function<void()>& each_second = nullptr);
 int run_apart(const TestRun& run, const Start& start);
 
 // Such a run that stops just before its faults are armed. Each branch is a fork of its processes and of their

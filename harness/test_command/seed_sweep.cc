@@ -16,6 +16,7 @@
 #include "harness/host/system/linux/descriptor.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
+#include "harness/test_command/repeat_line.h"
 #include "harness/test_command/run_apart.h"
 #include "harness/test_command/run_files.h"
 #include "harness/test_command/test_terminal.h"
@@ -25,10 +26,10 @@ namespace wt::harness::launch {
 namespace {
 
 // A worker's result is the exit code, or what has kept the seed from running.
-WorkerPool::Value result_of_seed(const TestRun& run, const SeedSteps& steps) {
+WorkerPool::Value result_of_seed(const TestRun& run, const SeedSteps& steps, const std::string& repeat_line) {
   try {
     if (steps.prepare) steps.prepare(run);
-    return run_apart(run);
+    return run_seed(run, repeat_line);
   } catch (const process::Problem& problem) {
     return {{"check", problem.check}, {"what", problem.what}};
   }
@@ -62,7 +63,37 @@ std::string first_difference(const TestRun& first, const TestRun& second) {
   return found.empty() ? "Their output is the same." : found;
 }
 
+// Most runners only count their reruns. Their probes have the names, so the seed runs once more with those.
+std::set<std::string> failed_tests_of(const TestRun& seed) {
+  TestRun probed = seed.sibling(seed.seed, absl::StrCat("probed-", seed.seed));
+  probed.is_isolated = true;
+  const RunPlan plan{.choice = {.task = TestTask::run_all}, .limit_ns = seed.wait_limit_s * kSecond_ns};
+  plan.save(probed.folder);
+  run_apart(probed);
+  std::set<std::string> names;
+  for (const Simulation& simulation : Simulation::all_in(probed.folder, plan.choice)) {
+    for (const TestProgram& program : simulation.programs) {
+      for (const ReportedTest& test : program.tests) {
+        if (test.ending.has_failed()) names.insert(test.name);
+      }
+    }
+  }
+  std::error_code ignored;
+  std::filesystem::remove_all(probed.folder, ignored);
+  return names;
+}
+
 }  // namespace
+
+int run_seed(const TestRun& run, const std::string& repeat_line) {
+  bool has_told = false;
+  return run_apart(run, [&] {
+    if (has_told) return;
+    const std::string warning = skip::read_to_end(skip::open_to_read(run.silence_file()));
+    has_told = warning.ends_with('\n');
+    if (has_told) tell_user(absl::StrCat("warning: Seed ", run.seed, ": ", warning, "Repeat: ", repeat_line));
+  });
+}
 
 void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const SeedSteps& steps) {
   using Clock = std::chrono::steady_clock;
@@ -72,8 +103,9 @@ void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const 
   const auto run_of = [&run](std::uint64_t index) {
     return run.sibling(run.seed + index, std::to_string(run.seed + index));
   };
+  std::string repeat_line;  // It depends on the parent of this process, which a worker does not have.
   const auto work = [&](const WorkerPool::Value& index) {
-    return result_of_seed(run_of(index.to_number<std::uint64_t>()), steps);
+    return result_of_seed(run_of(index.to_number<std::uint64_t>()), steps, repeat_line);
   };
   WorkerPool pool(work, WorkerPool::Lifetime::one_request);
   std::map<std::uint64_t, int> codes;
@@ -89,6 +121,7 @@ void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const 
       tell_user(absl::StrCat(taken, " of ", count, " seeds have run. About ", left.count() / 1000 + 1,
                              " s are left."));
     } else if (started < count && pool.busy() < jobs && started - taken < kMaxAheadOfEachJob * jobs) {
+      repeat_line = RepeatLine(run_of(started)).text();
       if (!pool.start(started, started)) process::throw_system_problem("starting a process", errno);
       ++started;
     } else if (const std::optional<WorkerPool::Done> done = pool.wait()) {
@@ -123,14 +156,17 @@ void repeat_failure(const TestRun& run, int code) {
 }
 
 int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
+  constexpr std::int64_t kMaxProbedSeeds = 10;
   const TestRun first = run;
+  std::int64_t probed_seeds = 0;
   SweepTally tally;
   int code = 0;
   const auto take = [&](const TestRun& seed, int its_code) {
     run = seed;
     code = its_code;
     if (code != 0) return false;
-    tally.add_pass(RunFacts::sum_in(seed.folder), seed.output_file());
+    if (tally.add_pass(seed) && ++probed_seeds <= kMaxProbedSeeds)
+      tally.add_hidden_failures(failed_tests_of(seed), seed.seed);
     std::error_code ignored;
     std::filesystem::remove_all(seed.folder, ignored);
     return true;

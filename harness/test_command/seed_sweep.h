@@ -15,6 +15,8 @@ struct SeedSteps {
   std::function<bool(const TestRun&, int)> take;
 };
 
+// Is like run_apart(), but tells the user at once if the seed may poll for ever.
+int run_seed(const TestRun& run, const std::string& repeat_line);
 // Runs `count` seeds from that of the run on. These functions may throw a process::Problem.
 void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const SeedSteps& steps);
 // Prints its output, and names what it has left.

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "harness/core/timeline/text.h"
-#include "harness/test_command/runner_summary.h"
+#include "harness/test_command/frameworks/runner_summary.h"
 #include "harness/test_command/test_terminal.h"
 
 namespace wt::harness::launch {
@@ -24,21 +24,28 @@ void SweepTally::warn_of_absent_servers(const RunFacts& facts) {
                            ". If they need a server there, start it with --postgres URL or --peer."));
 }
 
-void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
-                          std::optional<TestCounts> reported) {
-  constexpr std::string_view kWarning = "wavetank: warning: ";  // Fixtures only print theirs.
-  RunnerSummary runner;
-  std::ifstream output(output_file);
-  for (std::string line; std::getline(output, line);) {
+void SweepTally::add_hidden_failures(const std::set<std::string>& tests, std::uint64_t seed) {
+  constexpr std::size_t kMaxNamed = 1000;
+  for (const std::string& test : tests) {
+    if (hidden_failures_.size() < kMaxNamed) hidden_failures_.try_emplace(test, seed);
+  }
+}
+
+bool SweepTally::add_pass(const TestRun& seed, const std::optional<ReportedPass>& reported) {
+  const RunFacts facts = RunFacts::sum_in(seed.folder);
+  std::ifstream output(seed.output_file());
+  RunnerSummary runner = RunnerSummary::of(output, [this](const std::string& line) {
+    constexpr std::string_view kWarning = "wavetank: warning: ";  // Fixtures only print theirs.
     if (const std::size_t at = line.find(kWarning); at != std::string::npos)
       warn_once(line.substr(at + kWarning.size()));
-    runner.read_line(line);
-  }
+  });
   if (reported) {
     runner.passed = reported->passed;
     runner.skipped = reported->skipped;
-    runner.has_failure = runner.has_failure || reported->failed > 0;
+    if (!reported->failed_tests.empty()) runner.failed_tests = reported->failed_tests;
+    runner.has_failure = runner.has_failure || !runner.failed_tests.empty();
   }
+  add_hidden_failures(runner.failed_tests, seed.seed);
   if (runner.skipped > 0) warn_of_absent_servers(facts);
   for (const std::string& warning : facts.warnings) warn_once(warning);
   for (const std::string& warning : facts.cluster_warnings) warn_once(warning);
@@ -50,11 +57,13 @@ void SweepTally::add_pass(const RunFacts& facts, const std::string& output_file,
   skipped_tests_ += runner.skipped;
   if (!runner.passed) go_packages_ += runner.go_packages.value_or(0);
   if (facts.clusters == 0) ++seeds_without_cluster_;
+  if (facts.clusters > 0 && facts.requests == 0) ++seeds_without_client_;
   if (!runner.passed && !runner.go_packages) ++seeds_without_count_;
   if (runner.has_failure)
     ++seeds_with_failure_;
   else if ((runner.passed ? runner.passed : runner.go_packages) == 0)
     ++seeds_without_test_;
+  return runner.has_failure && runner.failed_tests.empty();
 }
 
 void SweepTally::print_summary(const std::string& delays) const {
@@ -65,6 +74,14 @@ void SweepTally::print_summary(const std::string& delays) const {
     tell_user("warning: In " + share(seeds_with_failure_) +
               ", a test has failed, but the command has exited with 0. A retry or a pipe hides that. For a "
               "pipe, use bash -o pipefail.");
+  for (const auto& [test, seed] : hidden_failures_)
+    tell_user(
+        absl::StrCat("warning: ", printable(test), " has failed under seed ", seed, ", which has passed."));
+  if (seeds_without_client_ > 0)
+    tell_user("warning: In " + share(seeds_without_client_) +
+              ", no client of Kafka or Pulsar came to a cluster's socket. The tests may have skipped or have "
+              "another "
+              "address, or a tool may have reported a cached result.");
   if (seeds_without_test_ > 0)
     tell_user("warning: In " + share(seeds_without_test_) + ", the runner skipped all tests or found none.");
   if (seeds_without_cluster_ > 0)

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <fstream>
 #include <optional>
 
 #include "harness/host/config/named_options.h"
@@ -239,9 +240,12 @@ void TestHost::warn_of_silence() {
   if (silence_.is_told || silent_ns < run_.wait_limit_s * kSecond_ns || Clock::now() - silence_.since < 15s)
     return;
   silence_.is_told = true;
-  tell_user(absl::StrCat("warning: The command has printed nothing for ", silent_ns / kMinute_ns,
-                         " minutes of virtual time. It may be polling for something that never comes, which "
-                         "a timeout of the test runner would end."));
+  const std::string warning =
+      absl::StrCat("The command has printed nothing for ", silent_ns / kMinute_ns,
+                   " minutes of virtual time. It may be polling for something that never comes, which "
+                   "a timeout of the test runner would end.");
+  tell_user("warning: " + warning);
+  std::ofstream(run_.silence_file()) << warning << '\n';
 }
 
 int TestHost::run() {

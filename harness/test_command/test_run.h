@@ -35,6 +35,8 @@ struct TestRun {
 
   bool has_peers() const { return postgres || !peers.empty(); }
   std::filesystem::path output_file() const { return folder / "output"; }
+  // It has the warning of a run that may poll for ever, whose output a sweep does not show.
+  std::filesystem::path silence_file() const { return folder / "silence"; }
   std::filesystem::path private_files() const { return folder / "files"; }
   // A link to the folder in which the user has started the command. Build tools start tests in others.
   std::filesystem::path start_folder() const { return folder.parent_path() / "start"; }

@@ -51,28 +51,57 @@ Simulation read_simulation(const fs::path& files, const TestChoice& choice) {
       files,
       process::PauseLog::from_json(member(result, "pauses"))};
   for (std::size_t number = 0; const json::value& one : items(member(result, "programs"))) {
-    TestProgram program{static_cast<Framework>(number_at(one, "framework")), text_at(one, "key"),
-                        text_at(one, "title"), text_at(one, "folder")};
-    if (read_probe(files, number++, choice, program)) out.programs.push_back(std::move(program));
+    TestProgram program{.framework = framework_named(text_at(one, "framework")),
+                        .key = text_at(one, "key"),
+                        .title = text_at(one, "title"),
+                        .folder = text_at(one, "folder"),
+                        .command = texts_at(one, "command")};
+    if (read_probe(files, number++, choice.task, program)) out.programs.push_back(std::move(program));
   }
   return out;
+}
+
+json::object choice_to_json(const TestChoice& choice) {
+  json::object programs;
+  for (const auto& [key, framework] : choice.programs) programs[key] = framework;
+  json::object ctest_options;
+  for (const auto& [key, options] : choice.ctest_options) ctest_options[key] = to_array(options);
+  return {{"task", static_cast<int>(choice.task)},
+          {"programs", programs},
+          {"program", choice.program},
+          {"selector", to_array(choice.selector)},
+          {"ctest_options", ctest_options},
+          {"overlaps_tests", choice.overlaps_tests},
+          {"serial_programs", to_array({choice.serial_programs.begin(), choice.serial_programs.end()})},
+          {"times_exceptions", choice.times_exceptions}};
+}
+
+TestChoice choice_from_json(const json::value& value) {
+  const Words serial = texts_at(value, "serial_programs");
+  TestChoice choice{.task = static_cast<TestTask>(number_at(value, "task")),
+                    .program = text_at(value, "program"),
+                    .selector = texts_at(value, "selector"),
+                    .overlaps_tests = flag_at(value, "overlaps_tests"),
+                    .serial_programs = {serial.begin(), serial.end()},
+                    .times_exceptions = flag_at(value, "times_exceptions")};
+  for (const auto& program : member(value, "programs").as_object())
+    choice.programs[std::string(program.key())] = text_of(program.value());
+  const json::object& ctests = member(value, "ctest_options").as_object();
+  for (const auto& ctest : ctests) {
+    const std::string key(ctest.key());
+    choice.ctest_options[key] = texts_at(ctests, key);
+  }
+  return choice;
 }
 
 }  // namespace
 
 void RunPlan::save(const fs::path& folder) const {
-  json::object programs;
-  for (const auto& [key, framework] : choice.programs) programs[key] = static_cast<int>(framework);
-  const json::object plan{{"is_survey", choice.is_survey},
-                          {"programs", programs},
-                          {"program", choice.program},
-                          {"test", as_utf8(choice.test)},
-                          {"arguments", to_array(choice.arguments)},
+  const json::object plan{{"choice", choice_to_json(choice)},
                           {"clusters", clusters},
                           {"faults", faults},
                           {"has_branches", has_branches},
                           {"limit_ns", limit_ns},
-                          {"has_delays", choice.has_delays},
                           {"pauses", faults::to_json(pauses)},
                           {"learns", learns},
                           {"keeps_files", keeps_files}};
@@ -83,22 +112,14 @@ void RunPlan::save(const fs::path& folder) const {
 std::optional<RunPlan> RunPlan::find_in(const fs::path& folder) {
   const json::value plan = parse_or_null(read_file(folder / "plan.json"));
   if (!plan.is_object()) return std::nullopt;
-  RunPlan out{{flag_at(plan, "is_survey"),
-               {},
-               text_at(plan, "program"),
-               text_at(plan, "test"),
-               texts_at(plan, "arguments"),
-               flag_at(plan, "has_delays")},
-              text_at(plan, "clusters"),
-              text_at(plan, "faults"),
-              number_at(plan, "limit_ns"),
-              flag_at(plan, "has_branches"),
-              faults::faults_from_json(member(plan, "pauses")),
-              flag_at(plan, "learns"),
-              flag_at(plan, "keeps_files")};
-  for (const auto& program : member(plan, "programs").as_object())
-    out.choice.programs[std::string(program.key())] = static_cast<Framework>(program.value().as_int64());
-  return out;
+  return RunPlan{.choice = choice_from_json(member(plan, "choice")),
+                 .clusters = text_at(plan, "clusters"),
+                 .faults = text_at(plan, "faults"),
+                 .limit_ns = number_at(plan, "limit_ns"),
+                 .has_branches = flag_at(plan, "has_branches"),
+                 .pauses = faults::faults_from_json(member(plan, "pauses")),
+                 .learns = flag_at(plan, "learns"),
+                 .keeps_files = flag_at(plan, "keeps_files")};
 }
 
 std::vector<Simulation> Simulation::all_in(const fs::path& folder, const TestChoice& choice) {
@@ -136,10 +157,11 @@ bool Watch::branch(const std::function<void()>& restore_files) {
 void Watch::save(const SimulationEnd& end, const process::PauseLog& pauses) const {
   json::array programs;
   for (const TestProgram& one : probes_.programs())
-    programs.emplace_back(json::object{{"framework", static_cast<int>(one.framework)},
+    programs.emplace_back(json::object{{"framework", one.framework->traits.name},
                                        {"key", one.key},
                                        {"title", as_utf8(one.title)},
-                                       {"folder", as_utf8(one.folder)}});
+                                       {"folder", as_utf8(one.folder)},
+                                       {"command", to_array(one.command)}});
   const json::object result{{"folder", as_utf8(fs::current_path().string())},
                             {"exit_code", end.exit_code},
                             {"hangs", end.hangs},

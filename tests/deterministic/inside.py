@@ -23,7 +23,8 @@ def python(code):
 def python_with_pytest():
     sys.path.append(str(HERE.parent / "interop"))
     import clients
-    python = clients.Python(str(HERE), "confluent-kafka", "pulsar-client", "pytest", "hypothesis")
+    python = clients.Python(str(HERE), "confluent-kafka", "pulsar-client", "pytest", "hypothesis",
+                            "pytest-rerunfailures")
     return python.prepare("deterministic")[0]
 
 

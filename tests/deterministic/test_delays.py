@@ -104,6 +104,30 @@ class Pauses(Delays):
         converted = self.outside(PROGRAM, "convert", recording, code=None)
         self.assertIn("lag of the brokers' metadata is left out", converted.stdout + converted.stderr)
 
+    def test_new_leader_and_one_broker_are_late(self):
+        offsets = CREATE + """
+    def metadata(link):
+        link.send(bytes([0,0,0,14, 0,3, 0,1, 0,0,0,1, 0,0, 255,255,255,255]))
+        return link.recv(9999)
+    while b"orders" not in metadata(link): time.sleep(0.01)
+"""
+        leader = offsets + """
+    body = struct.pack(">ii", -1, 1) + text(b"orders") + struct.pack(">iiq", 1, 0, -1)
+    link.send(struct.pack(">ihhih", 10 + len(body), 2, 1, 1, 0) + body)
+    assert link.recv(999)[-18:-16] == bytes(2)
+"""
+        self.inside(self.script(leader), "--seeds=4")
+        for options in ([], ["--log-kind=replicated"]):
+            words = self.sweep(self.script(leader, *options), code=1)
+            self.assertRegex(words, r"new leaders after CreateTopics #1 open their partitions \d+ ms late")
+        recording = re.search(r"wavetank report (\S+)", words)[1]
+        self.outside(PROGRAM, "replay", recording)
+        converted = self.outside(PROGRAM, "convert", recording, code=None)
+        self.assertIn("lag of new leaders is left out", converted.stdout + converted.stderr)
+        other = offsets + '    assert b"orders" in metadata(socket.create_connection(("127.0.0.1", 9093)))'
+        command = [word.replace("--brokers=1", "--brokers=2") for word in self.script(other)]
+        self.assertRegex(self.sweep(command, code=1), r"metadata of broker 2 after CreateTopics #1 is \d+ ms late")
+
     def test_control_call_waits_for_the_metadata(self):
         self.sweep(self.script(CREATE + "    control('write_records', topic='orders', records=[{'value': 'tea'}])"),
                    code=0, seeds=20)
@@ -179,6 +203,13 @@ class EverySeed(Delays):
         self.assertRegex(said(1, 1), note)
         for text in (said(1, 0), said(4, 1), said(1, 1, "--set=group.initial.rebalance.delay.ms=0")):
             self.assertNotRegex(text, note)
+
+    def test_seed_that_polls_for_ever_is_told_of_at_once(self):
+        with subprocess.Popen([PROGRAM, "test", "--seeds=3", "--", *python("import time\nwhile True: time.sleep(5)")],
+                              stderr=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True) as sweep:
+            lines = [sweep.stderr.readline() for _ in range(3)]
+            sweep.terminate()
+        self.assertRegex("".join(lines), r"warning: Seed 1: .*polling.*\nRepeat: .* --seed 1 ")
 
     def test_loop_with_a_deadline_costs_about_its_time_and_a_cheap_one_stays_cheap(self):
         def iterations(body):
@@ -307,6 +338,41 @@ func TestShop(t *testing.T) { t.Fail() }
         self.assertRegex(words, r"passes at [12]\d\d ms\. \S+ fails at \S+ AssertionError: first order"
                                 r".*passes at [67]\d\d ms\. \S+ fails at \S+ AssertionError: second order")
         self.assertRegex(words, r"Smallest delay Failed in Test 2\d\d ms \d+ of 24 \S+test_orders$")
+
+    def test_tests_that_need_one_pause_are_one_finding_with_their_own_delay(self):
+        self.write({"test_shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent(JOIN + """
+    import pytest
+    def create(name):
+        link = socket.create_connection(("127.0.0.1", 9092))
+        body = struct.pack(">i", 1) + text(name) + struct.pack(">ihiii?", 1, 1, 0, 0, 9000, False)
+        link.send(struct.pack(">ihhih", 10 + len(body), 19, 2, 1, 0) + body); link.recv(999)
+        link.send(bytes([0,0,0,14, 0,3, 0,1, 0,0,0,1, 0,0, 255,255,255,255]))
+        return link.recv(9999)
+    def test_patient(): create(b"rice"); time.sleep(0.15)
+    @pytest.mark.parametrize("name", [b"oolong", b"quince"])
+    def test_hasty(name): assert name in create(name)
+""")})
+        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        words = self.sweep([*SERVE, "--", python_with_pytest(), "-m", "pytest"], code=1, seeds=16)
+        self.assertEqual(words.count("TEST-FAILS"), 1, words)
+        self.assertRegex(words, r"Also: \S+test_hasty\S+ fails by the same pause")
+        self.assertEqual(len(re.findall(r" 1?\d ms \d+ of 16 ", words)), 2, words)
+
+    def test_markers_follow_the_commit(self):
+        self.write({"shop.py": textwrap.dedent("""
+            from confluent_kafka import Consumer, Producer, TopicPartition
+            settings = {"bootstrap.servers": "127.0.0.1:9092"}
+            audit = Consumer({**settings, "group.id": "shop", "isolation.level": "read_uncommitted"})
+            till = Producer({**settings, "transactional.id": "till"})
+            till.init_transactions()
+            audit.committed([TopicPartition("orders", 0)])
+            till.begin_transaction()
+            till.send_offsets_to_transaction([TopicPartition("orders", 0, 7)], audit.consumer_group_metadata())
+            till.commit_transaction()
+            assert audit.committed([TopicPartition("orders", 0)])[0].offset == 7
+        """)})
+        self.assertRegex(self.sweep([*SERVE, "--topic=orders", "--", python_with_pytest(), "shop.py"], code=1),
+                         r"the markers after EndTxn #1 are \d+ ms late")
 
     def test_pause_in_one_test_that_fails_another_is_named(self):
         self.write({"test_shop.py": impatient.ASK_IN_PYTHON + textwrap.dedent("""

@@ -256,6 +256,40 @@ class Pairs(Search):
                          ["allowed", "test-fails", "redelivered", "test-fails", "not-judged"])
         self.assertIn("high watermark as the low one", runs[-1]["known_defect"])
 
+    def test_reader_that_gives_up_is_a_finding_or_the_first_note(self):
+        self.write({"test_pairs.py": textwrap.dedent("""
+            import pytest
+            from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+            def send(wavetank, checks):
+                errors = []
+                shop = Producer(wavetank.client_config())
+                shop.produce("orders", "tea", on_delivery=lambda error, _: error and errors.append(error))
+                shop.flush()
+                if checks and errors: raise KafkaException(errors[0])
+            def receive(wavetank):
+                audit = Consumer(wavetank.client_config(group="audit"))
+                audit.assign([TopicPartition("orders", 0, 0)])
+                if audit.poll(30) is None: raise TimeoutError
+            @pytest.mark.parametrize("checks", [True, False], ids=["careful", "careless"])
+            @pytest.mark.parametrize("marked", [True, False], ids=["marked", "plain"])
+            def test_order(wavetank, marked, checks):
+                wavetank.create_topic("orders")
+                if marked: wavetank.any_faults()
+                try: send(wavetank, checks)
+                finally: wavetank.end_faults()
+                receive(wavetank)
+            def test_work_after_a_look(wavetank):
+                wavetank.create_topic("orders")
+                wavetank.any_faults()
+                wavetank.records("orders")
+                send(wavetank, True)
+        """)})
+        [finding] = self.search(self.pytest, "--only=refuse Produce #1", code=1)["findings"]
+        self.assertRegex(finding["message"], r"marked-careless. throws .*TimeoutError")
+        notes = re.findall(r"^    \S+::(\S+) throws .*\[refuse Produce #1\]$", self.said, re.MULTILINE)
+        self.assertEqual(notes, ["test_order[plain-careless]", "test_order[marked-careful]",
+                                 "test_order[plain-careful]", "test_work_after_a_look"])
+
     def test_cluster_with_sasl_and_acls_is_searched(self):
         self.write({"test_pairs.py": textwrap.dedent("""
             import pytest

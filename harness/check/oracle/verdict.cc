@@ -110,7 +110,7 @@ std::optional<Symptom> symptom_from_name(const std::string& name) {
 
 bool have_same_cause(const Verdict& one, const Verdict& other) {
   const auto cause = [](const Verdict& of) {
-    return std::tie(of.kind, of.topic, of.known_defect, of.cause, of.symptom, of.parts);
+    return std::tie(of.kind, of.topic, of.known_defect, of.cause, of.symptom, of.parts, of.test);
   };
   return cause(one) == cause(other);
 }

@@ -96,6 +96,7 @@ struct Verdict {
   Symptom symptom = Symptom::none;
   std::string parts{};   // The parts of a record that differ: "headers.tenant, value.balance".
   std::string record{};  // The key and the value that a report follows. A stored result lacks them.
+  std::string test{};    // Under `wavetank test`, the unique name of the test that has run.
 
   // The clause goes before the full stop.
   void add_clause(const std::string& clause) { sentence.insert(sentence.size() - 1, ", " + clause); }

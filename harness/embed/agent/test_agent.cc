@@ -62,6 +62,10 @@ class TestAgent final : public Agent {
   void note(const json::object& event) const {
     std::ofstream(folder_ + "/events", std::ios::app) << json::serialize(event) << '\n';
   }
+  // A test may poll its records.
+  void tell_moment(const char* moment) {
+    if (std::exchange(last_moment_, moment) != moment || moment == kFaultMoment) note_moment(moment);
+  }
   void execute(const json::object& command) {
     core_->runner().execute(json::serialize(command), [](const StatusOr<std::string>&) {});
   }
@@ -136,6 +140,7 @@ class TestAgent final : public Agent {
       }
     }
     if (!has_fired_ || (name != "end_faults" && name != "read_records")) return run(std::move(done));
+    tell_moment(name == "end_faults" ? kEndOfFaultsMoment : kRecordsMoment);
     const auto is_at_rest = [this] {
       return restarts_.empty() && (!has_crashed_ || cluster::has_recovered(cluster())) &&
              !has_pending_markers(cluster());
@@ -149,6 +154,7 @@ class TestAgent final : public Agent {
     std::erase_if(unfired_, [&](const auto& armed) {
       if (cluster().rules().state(armed.first).value_or(FaultRules::RuleState()).hits == 0) return false;
       note({{"fired", armed.second}, {"rule", armed.first}});
+      tell_moment(kFaultMoment);
       crashes = crashes || faults_[armed.second].kind == faults::Kind::crash_broker;
       return has_fired_ = true;
     });
@@ -180,6 +186,7 @@ class TestAgent final : public Agent {
   std::map<RuleId, std::size_t> unfired_;  // The values are indexes of faults.
   std::set<std::int32_t> down_;
   std::map<std::int32_t, TimeNs> restarts_;
+  const char* last_moment_ = nullptr;
   bool has_one_address_ = false;
   bool has_fired_ = false;
   bool has_crashed_ = false;

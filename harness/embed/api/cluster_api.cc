@@ -7,6 +7,7 @@
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/embed/api/display.h"
 #include "harness/embed/api/failure_recordings.h"
+#include "harness/search/test_folder.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/topic_names.h"
 
@@ -189,6 +190,7 @@ void Cluster::any_faults() {
 
 void Cluster::end_faults() {
   const auto impl = impl_;
+  wt::harness::search::note_any_unwinding();
   impl->tell(call("end_faults"));
 }
 

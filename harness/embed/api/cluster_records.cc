@@ -6,6 +6,7 @@
 
 #include "harness/core/journal/json_access.h"
 #include "harness/embed/api/cluster_impl.h"
+#include "harness/search/test_folder.h"
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/formats/text/utf8.h"
 
@@ -178,6 +179,7 @@ std::vector<TopicRecord> Cluster::write_all(const std::string& topic, std::vecto
 
 std::vector<TopicRecord> Cluster::records(const std::string& topic, int partition, std::int64_t from) const {
   const auto impl = impl_;
+  wt::harness::search::note_any_unwinding();
   impl->await_leaders(topic);
   std::vector<TopicRecord> all;
   std::vector<std::pair<int, std::int64_t>> unread{{partition, from}};

@@ -14,6 +14,7 @@
 #include "harness/test_command/delays/explanation.h"
 #include "harness/test_command/delays/pause_draw.h"
 #include "harness/test_command/repeat_line.h"
+#include "harness/test_command/search/endings.h"
 #include "harness/test_command/seed_sweep.h"
 #include "harness/test_command/test_session.h"
 #include "harness/test_command/test_terminal.h"
@@ -23,16 +24,39 @@ namespace {
 
 constexpr std::int64_t kUnexplained = INT64_MAX;
 
+// Whether a lag of an earlier test may have reached into this one, and the longest of its own pauses.
+using Harshness = std::pair<bool, std::int64_t>;
+
+Harshness harshness_of(const SuiteTest& test, const std::vector<faults::Fault>& fired) {
+  std::map<std::string, DurationNs> gaps_ns;  // from the end of each earlier section to the test
+  if (test.reported != nullptr) {
+    const std::vector<process::PauseLog::Section>& sections = test.simulation->pauses.sections;
+    const auto own =
+        std::ranges::find_if(sections, [&test](const auto& one) { return is_section_of(one.name, test); });
+    for (auto earlier = sections.begin(); own != sections.end() && earlier != own; ++earlier)
+      gaps_ns[earlier->name] = own->began_ns - earlier[1].began_ns;
+  }
+  Harshness harshness;
+  for (const faults::Fault& pause : fired) {
+    if (is_section_of(pause.site.group, test)) {
+      harshness.second = std::max(harshness.second, pause.delay_ms);
+    } else if (const auto gap = gaps_ns.find(pause.site.group);
+               gap != gaps_ns.end() && outlasts_its_test(pause)) {
+      harshness.first = harshness.first || gap->second < from_ms(pause.delay_ms);
+    }
+  }
+  return harshness;
+}
+
 // The failures of one test at one place.
 struct Race {
   Failure mildest;
-  std::int64_t longest_ms = INT64_MAX;  // of the test's own pauses in that failure
+  Harshness harshness{true, INT64_MAX};  // of that failure
   std::int64_t failures = 0;
-  std::optional<search::Outcome> explanation{};
+  std::optional<Explanation> explanation{};
 
   std::int64_t delay_ms() const {
-    return explanation ? json_access::number_at(explanation->details, "delay_ms", kUnexplained)
-                       : kUnexplained;
+    return explanation ? explanation->delay_ms.value_or(kUnexplained) : kUnexplained;
   }
 };
 
@@ -69,14 +93,28 @@ std::vector<Race*> races_to_explain(std::map<std::string, FlakyTest>& tests) {
   return races;
 }
 
-// Its seed is the same for all sweeps, so that a seed has the same pauses alone and among others.
-WholeRun run_calmly(const TestRun& run) {
-  TestRun calm = run.sibling(1, "calm");
-  calm.debugger.clear();
-  RunPlan plan = plan_with_pauses({}, kNever_ns);
-  plan.learns = true;
-  plan.save(calm.folder);
-  return {calm, run_apart(calm)};
+// Races that need the same pause are one finding, which the first of them stands for.
+std::vector<std::vector<const Race*>> by_needed_pause(const std::vector<Race*>& races) {
+  std::vector<std::vector<const Race*>> findings;
+  for (const Race* race : races) {
+    if (!race->explanation) continue;
+    const std::vector<faults::Fault>& own = race->explanation->own_pause;
+    const auto same = std::ranges::find_if(findings, [&own](const std::vector<const Race*>& finding) {
+      const std::vector<faults::Fault>& first = finding.front()->explanation->own_pause;
+      return !own.empty() && !first.empty() && are_alike(first.front(), own.front());
+    });
+    (same == findings.end() ? findings.emplace_back() : *same).push_back(race);
+  }
+  std::ranges::stable_sort(findings, {},
+                           [](const std::vector<const Race*>& one) { return one.front()->delay_ms(); });
+  return findings;
+}
+
+std::vector<faults::Fault> distinct_pauses(const std::vector<Race*>& races) {
+  std::vector<faults::Fault> pauses;
+  for (const std::vector<const Race*>& finding : by_needed_pause(races))
+    std::ranges::copy(finding.front()->explanation->own_pause, back_inserter(pauses));
+  return pauses;
 }
 
 class DelaySweep {
@@ -101,7 +139,8 @@ class DelaySweep {
   bool has_never_passed(const std::string& test) const;
 
   const TestRun run_;
-  const WholeRun calm_ = run_calmly(run_);
+  const std::unique_ptr<const WholeRun> kept_calm_ = run_calmly(run_);
+  const WholeRun& calm_ = *kept_calm_;
   PauseDraw draw_;
   DurationNs limit_ns_ = 0;
   SweepTally tally_;
@@ -125,13 +164,17 @@ DelaySweep::DelaySweep(const TestRun& run) : run_(run) {
     requests += simulation.end.requests;
   }
   limit_ns_ = saturating_add(limit_ns_, run.wait_limit_s * kSecond_ns);
+  if (!calm_.suite().survey_choice().serial_programs.empty() && calm_.exit_code() == 0)
+    tell_user(
+        "A test program of Go has ended early when given -parallel 4, as Ginkgo does, so it runs without "
+        "that.");
   if (requests > 0 && !draw_.has_requests())
     tally_.warn_once(
         "The clusters are of an earlier release or linked statically, so requests get no pauses.");
 }
 
 void DelaySweep::prepare(const TestRun& seed) const {
-  RunPlan plan = plan_with_pauses(draw_.pauses(seed.seed, seed.max_delay_ms), limit_ns_);
+  RunPlan plan = calm_.plan_with(draw_.pauses(seed.seed, seed.max_delay_ms), limit_ns_);
   plan.keeps_files = true;
   plan.save(seed.folder);
 }
@@ -144,23 +187,20 @@ void DelaySweep::count_endings(const WholeRun& whole) {
   for (const auto& [name, ending] : whole.endings()) {
     if (ending.how >= How::passed) ++ended_[name];
     if (!ending.has_failed()) continue;
-    const SuiteTest test = whole.test(name);
-    std::int64_t longest_ms = 0;
-    for (const faults::Fault& pause : fired) {
-      if (is_section_of(pause.site.group, test)) longest_ms = std::max(longest_ms, pause.delay_ms);
-    }
+    const Harshness harshness = harshness_of(whole.test(name), fired);
     FlakyTest& flaky = flaky_[name];
     if (++flaky.failures == 1 && !name.empty() && failed_seeds_ > 0)
       tell_user(absl::StrCat(name, " fails under seed ", whole.run().seed, "."));
     Race& race = flaky.races[place_of(ending)];
     ++race.failures;
-    if (longest_ms >= race.longest_ms) continue;
+    if (harshness >= race.harshness) continue;
     race.mildest = {name, place_of(ending), whole.run().seed, fired};
-    race.longest_ms = longest_ms;
+    race.harshness = harshness;
   }
 }
 
 void DelaySweep::warn_of_gaps(const WholeRun& whole) {
+  for (const std::string& disagreement : whole.suite().disagreements()) tally_.warn_once(disagreement);
   for (const Simulation& simulation : whole.suite().simulations()) {
     for (const process::PauseLog::Section& section : simulation.pauses.sections) {
       if (!section.is_named || draw_.knows(section.name) || std::exchange(has_named_gap_, true)) continue;
@@ -181,6 +221,7 @@ int DelaySweep::conclude() {
   };
   if (std::ranges::none_of(calm_.endings(), is_news)) return code_;
   count_endings(calm_);
+  if (calm_.exit_code() == 0) return code_;
   ++failed_seeds_;
   if (code_ != 0) return code_;
   write_whole(STDOUT_FILENO, search::read_file(calm_.run().output_file()));
@@ -199,16 +240,13 @@ bool DelaySweep::take(const TestRun& seed, int code) {
   warn_of_gaps(whole);
   const bool names_tests = whole.endings().size() > 1 || calm_.endings().size() > 1;
   if (code == 0) {
-    TestCounts tests;
+    ReportedPass reported;
     for (const auto& [name, ending] : whole.endings()) {
-      tests.passed += name.empty() ? 0 : ending.counts().passed;
-      tests.skipped += ending.counts().skipped;
+      reported.passed += name.empty() ? 0 : ending.counts().passed;
+      reported.skipped += ending.counts().skipped;
+      if (ending.has_failed()) reported.failed_tests.insert(name);
     }
-    tests.failed = std::ranges::count_if(whole.suite().tests(), [](const SuiteTest& test) {
-      return test.reported != nullptr && test.reported->ending.has_failed();
-    });
-    tally_.add_pass(RunFacts::sum_in(seed.folder), seed.output_file(),
-                    names_tests || tests.failed > 0 ? std::optional(tests) : std::nullopt);
+    tally_.add_pass(seed, names_tests ? std::optional(reported) : std::nullopt);
   } else if (++failed_seeds_ == 1) {
     code_ = code;
     report_failed_seed(first_failed_ = seed, seed.seed - run_.seed, tally_);
@@ -238,34 +276,36 @@ int DelaySweep::run_one() {
   const WholeRun whole(run_, code_);
   count_endings(whole);
   warn_of_gaps(whole);
+  if (code_ == 0 && !flaky_.empty())
+    tell_user("warning: A test has failed, but the command has exited with 0. A retry or a pipe hides that.");
   return conclude();
 }
 
+// The races of one wave know the pauses of all earlier waves, so the result does not depend on which job is
+// faster.
 void DelaySweep::explain_all(const std::vector<Race*>& races, std::size_t jobs) const {
+  std::vector<faults::Fault> known;
   const auto work = [&](const WorkerPool::Value& index) -> WorkerPool::Value {
     try {
-      const search::Outcome outcome =
-          explain(races.at(index.to_number<std::size_t>())->mildest, calm_, limit_ns_);
-      cluster::json::object result = search::outcome_to_json(outcome);
-      result["details"] = outcome.details;
-      return result;
+      return explain(races.at(index.to_number<std::size_t>())->mildest, calm_, limit_ns_, known).to_json();
     } catch (const process::Problem& problem) {
       tell_user("warning: A run for an explanation " + problem.what);
       return nullptr;
     }
   };
   WorkerPool pool(work, WorkerPool::Lifetime::one_request);
-  for (std::size_t next = 0; ending_signal() == 0 && (next < races.size() || pool.busy() > 0);) {
-    if (next < races.size() && pool.busy() < jobs) {
+  for (std::size_t next = 0; ending_signal() == 0 && next < races.size();) {
+    known = distinct_pauses(races);
+    for (; next < races.size() && pool.busy() < jobs; ++next) {
       const Failure& failure = races[next]->mildest;
       tell_user(absl::StrCat("Looking for the reason why ",
                              failure.test.empty() ? "the command" : failure.test, " fails",
                              failure.place.empty() ? "" : " at ", printable(failure.place), "."));
       if (!pool.start(next, next)) process::throw_system_problem("starting a process", errno);
-      ++next;
-    } else if (const std::optional<WorkerPool::Done> done = pool.wait(); done && done->result.is_object()) {
-      races[done->id]->explanation.emplace(search::outcome_from_json(done->result)).details =
-          done->result.at("details").as_object();
+    }
+    while (ending_signal() == 0 && pool.busy() > 0) {
+      if (const std::optional<WorkerPool::Done> done = pool.wait(); done && done->result.is_object())
+        races[done->id]->explanation = Explanation::from_json(done->result);
     }
   }
 }
@@ -298,16 +338,20 @@ void DelaySweep::report(std::size_t jobs) {
   if (flaky_.empty() || !run_.debugger.empty()) return;
   std::vector<Race*> races = races_to_explain(flaky_);
   explain_all(races, jobs);
-  std::ranges::stable_sort(races, {}, &Race::delay_ms);
-  for (const Race* race : races) {
-    if (!race->explanation) continue;
+  for (const std::vector<const Race*>& alike : by_needed_pause(races)) {
+    const Race* const race = alike.front();
     const RepeatLine repeat(run_.sibling(race->mildest.seed, "repeat"));
     search::Summary summary;
     summary.virtual_time = true;
     summary.repeat_head = repeat.head;
     summary.repeat_tail = repeat.tail;
-    search::Finding finding{.example = *race->explanation, .confirmed = true};
-    if (has_never_passed(race->mildest.test))
+    search::Finding finding{.example = race->explanation->outcome, .confirmed = true};
+    for (const Race* other : std::span(alike).subspan(1))
+      finding.example.timeline.push_back(
+          absl::StrCat("Also:     ", other->mildest.test, " fails by the same pause",
+                       other->mildest.place.empty() ? "" : " at ", other->mildest.place, ", under seed ",
+                       other->mildest.seed, "."));
+    if (code_ != 0 && has_never_passed(race->mildest.test))
       finding.example.verdict.sentence += " It has passed in no run, so it may be broken and not flaky.";
     write_whole(STDOUT_FILENO, "\n" + search::finding_text(finding, summary));
   }

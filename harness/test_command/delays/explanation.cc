@@ -9,6 +9,7 @@
 #include "harness/core/timeline/text.h"
 #include "harness/search/plan.h"
 #include "harness/search/timeline_views.h"
+#include "harness/test_command/delays/pause_draw.h"
 #include "harness/test_command/delays/test_events.h"
 #include "harness/test_command/search/endings.h"
 #include "harness/test_command/test_terminal.h"
@@ -21,6 +22,15 @@ using faults::Fault;
 using search::Trial;
 
 constexpr std::int64_t kMaxRuns = 40;
+
+// Delays that differ by no more tell the reader the same.
+std::int64_t tolerance_ms(const Fault& pause) {
+  return std::max<std::int64_t>(10, pause.delay_ms / 8);
+}
+
+bool have_same_subject(const Fault& one, const Fault& other) {
+  return one.point == other.point && one.site.api == other.site.api;
+}
 
 class Explainer {
  public:
@@ -38,7 +48,7 @@ class Explainer {
     calm_.suite().remove_files();
   }
 
-  search::Outcome explain();
+  Explanation explain(const std::vector<Fault>& known);
 
  private:
   struct Tried {
@@ -50,7 +60,10 @@ class Explainer {
   // Keeps the latest run that has failed, and the latest that has passed.
   bool fails(Trial trial);
   void reproduce();
+  bool needs_pause_like(const Fault& known);
   void shrink();
+  void prefer_own_pause();
+  search::Outcome describe();
   std::string sentence() const;
   std::string pause_clause(const Fault& pause) const;
 
@@ -67,7 +80,7 @@ class Explainer {
 };
 
 AloneRun Explainer::perform(const Trial& trial) const {
-  const RunPlan plan = plan_with_pauses(trial.faults, limit_ns_);
+  const RunPlan plan = calm_.plan_with(trial.faults, limit_ns_);
   if (is_alone_) return calm_.suite().run_alone(test_, trial.seed, plan);
   const TestRun run = run_.sibling(trial.seed, absl::StrCat("whole-", ::getpid()));
   fs::remove_all(run.folder);
@@ -108,8 +121,42 @@ void Explainer::reproduce() {
   if (own.faults.empty() || own.faults.size() == all.faults.size() || !fails(own)) fails(all);
 }
 
+// A few runs show whether the test begins to fail where another does.
+bool Explainer::needs_pause_like(const Fault& known) {
+  const std::vector<Fault>& pauses = failing_->trial.faults;
+  const auto own = std::ranges::find_if(pauses, [&](const Fault& one) {
+    return have_same_subject(one, known) && is_section_of(one.site.group, test_);
+  });
+  if (own == pauses.end()) return false;
+  Trial trial{.faults = {*own}, .seed = calm_.run().seed};
+  const auto fails_at = [&](std::int64_t delay_ms) {
+    trial.faults.front().delay_ms = delay_ms;
+    return fails(delay_ms > 0 ? trial : Trial{.seed = trial.seed});
+  };
+  const std::int64_t tolerance = tolerance_ms(known);
+  if (!fails_at(known.delay_ms) && !fails_at(known.delay_ms + tolerance)) return false;
+  passing_.reset();
+  return !fails_at(known.delay_ms - tolerance) && passing_;
+}
+
+// A lag of the brokers outlasts its test, and must then be long enough to reach this one. The same lag in
+// this test shows how little it needs.
+void Explainer::prefer_own_pause() {
+  if (failing_->trial.faults.size() != 1 || test_.reported == nullptr) return;
+  const Fault foreign = failing_->trial.faults.front();
+  if (is_section_of(foreign.site.group, test_) || !outlasts_its_test(foreign)) return;
+  for (const process::PauseLog::Site& site : test_.simulation->pauses.sites) {
+    Fault own = site.last_pass.at(1);
+    if (!have_same_subject(own, foreign) || !is_own_section(own.site.group, test_)) continue;
+    own.delay_ms = foreign.delay_ms;
+    if (fails({.faults = {own}, .seed = failing_->trial.seed})) shrink();
+    return;
+  }
+}
+
 void Explainer::shrink() {
   // The short delays of a busy seed change with each pause, and would blur the bisection.
+  runs_ = 0;
   Trial idle = failing_->trial;
   idle.seed = calm_.run().seed;
   if (idle.seed != failure_.seed && fails(idle) && failing_->trial.faults.empty()) return;
@@ -120,7 +167,7 @@ void Explainer::shrink() {
       const std::vector<Trial> trials = search::simpler_trials(failing_->trial);
       simpler.assign(trials.begin(), trials.end());
     }
-    is_cut_short_ = runs_ == kMaxRuns && !simpler.empty();
+    is_cut_short_ = runs_ >= kMaxRuns && !simpler.empty();
     if (simpler.empty() || is_cut_short_) return;
     has_shrunk = fails(simpler.front());
   }
@@ -158,17 +205,34 @@ std::string Explainer::sentence() const {
   return text + (is_cut_short_ ? absl::StrCat(". Shrinking has stopped after ", kMaxRuns, " runs.") : ".");
 }
 
-search::Outcome Explainer::explain() {
+Explanation Explainer::explain(const std::vector<Fault>& known) {
   const TestEnding when_calm = calm_.ending_of(failure_.test);
   if (when_calm.has_failed() && place_of(when_calm) == failure_.place) {
     failing_ = Tried{{.seed = calm_.run().seed}, calm_.leftovers(failure_.test)};
   } else {
     reproduce();
-    if (failing_ && !failing_->trial.faults.empty()) shrink();
+    const auto has_pauses = [this] { return failing_ && !failing_->trial.faults.empty(); };
+    const bool is_known =
+        std::ranges::any_of(known, [&](const Fault& one) { return has_pauses() && needs_pause_like(one); });
+    if (!is_known && has_pauses()) {
+      shrink();
+      prefer_own_pause();
+    }
     // The events of a test alone cannot be compared with those that it has in its suite.
     if (failing_ && is_alone_ && !passing_ && runs_ < kMaxRuns) fails({.seed = failing_->trial.seed});
   }
-  search::Outcome outcome{.seed = failure_.seed, .verdict = {oracle::VerdictKind::test_fails, failure_.test}};
+  Explanation explanation{describe()};
+  if (!failing_) return explanation;
+  const std::vector<Fault>& pauses = failing_->trial.faults;
+  explanation.delay_ms = 0;
+  for (const Fault& pause : pauses) *explanation.delay_ms += pause.delay_ms;
+  if (pauses.size() == 1 && is_section_of(pauses.front().site.group, test_)) explanation.own_pause = pauses;
+  return explanation;
+}
+
+search::Outcome Explainer::describe() {
+  search::Outcome outcome{.seed = failure_.seed,
+                          .verdict = {.kind = oracle::VerdictKind::test_fails, .test = failure_.test}};
   if (!failing_) {
     outcome.verdict.sentence =
         absl::StrCat(test_.subject(), " has failed under seed ", failure_.seed,
@@ -181,7 +245,8 @@ search::Outcome Explainer::explain() {
   outcome.timeline =
       search::wrapped_lines(ending_sentence(test_, failed.ending), search::kReportColumns - 4, 3);
   const TestEvents events = TestEvents::of(test_, failed);
-  if (!passing_ && when_calm.how == How::passed) passing_ = Tried{{}, calm_.leftovers(failure_.test)};
+  if (!passing_ && calm_.ending_of(failure_.test).how == How::passed)
+    passing_ = Tried{{}, calm_.leftovers(failure_.test)};
   if (passing_)
     std::ranges::copy(first_differences(events, TestEvents::of(test_, passing_->run)),
                       back_inserter(outcome.timeline));
@@ -190,20 +255,31 @@ search::Outcome Explainer::explain() {
   // The notes of a whole suite may be those of other tests.
   if (is_alone_ || test_.program == nullptr) outcome.differences = failed.notes;
   outcome.output = telling_output(failed);
-  std::int64_t delay_ms = 0;
-  for (const Fault& pause : failing_->trial.faults) delay_ms += pause.delay_ms;
-  outcome.details = {{"delay_ms", delay_ms}, {"runs", runs_}};
   return outcome;
 }
 
 }  // namespace
 
-std::string place_of(const TestEnding& ending) {
-  return ending.line > 0 ? absl::StrCat(fs::path(ending.file).filename().string(), ":", ending.line) : "";
+bool are_alike(const Fault& one, const Fault& other) {
+  return have_same_subject(one, other) && std::abs(one.delay_ms - other.delay_ms) <= tolerance_ms(one);
 }
 
-search::Outcome explain(const Failure& failure, const WholeRun& calm, DurationNs limit_ns) {
-  return Explainer(failure, calm, limit_ns).explain();
+cluster::json::value Explanation::to_json() const {
+  cluster::json::object result = search::outcome_to_json(outcome);
+  if (delay_ms) result["delay_ms"] = *delay_ms;
+  result["own_pause"] = faults::to_json(own_pause);
+  return result;
+}
+
+Explanation Explanation::from_json(const cluster::json::value& value) {
+  using json_access::member;
+  return {search::outcome_from_json(value), json_access::optional_number(member(value, "delay_ms")),
+          faults::faults_from_json(member(value, "own_pause"))};
+}
+
+Explanation explain(const Failure& failure, const WholeRun& calm, DurationNs limit_ns,
+                    const std::vector<Fault>& known) {
+  return Explainer(failure, calm, limit_ns).explain(known);
 }
 
 }  // namespace wt::harness::launch

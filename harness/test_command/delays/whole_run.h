@@ -1,12 +1,12 @@
 // A finished run of the whole command with pauses, and how each of its tests has ended.
 #pragma once
 
+#include <memory>
+
 #include "harness/test_command/search/suite.h"
 
 namespace wt::harness::launch {
 
-// Such a run needs this plan.
-RunPlan plan_with_pauses(std::vector<faults::Fault> pauses, DurationNs limit_ns);
 bool is_own_section(const std::string& section, const SuiteTest& test);
 // The sections of its subtests count too, and the command has all.
 bool is_section_of(const std::string& section, const SuiteTest& test);
@@ -16,6 +16,8 @@ class WholeRun {
   WholeRun(TestRun run, int exit_code);
 
   const TestRun& run() const { return run_; }
+  // Returns the plan for another such run.
+  RunPlan plan_with(std::vector<faults::Fault> pauses, DurationNs limit_ns) const;
   int exit_code() const { return exit_code_; }
   const Suite& suite() const { return suite_; }
   // The empty name stands for the command, which fails only if no test explains its exit code.
@@ -34,5 +36,8 @@ class WholeRun {
   const Suite suite_;
   std::map<std::string, TestEnding> endings_;
 };
+
+// Runs the command without pauses, and learns where it can have them.
+std::unique_ptr<WholeRun> run_calmly(const TestRun& run);
 
 }  // namespace wt::harness::launch

@@ -3,23 +3,28 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 
-#include "harness/process/supervisor/program.h"
-#include "harness/test_command/frameworks/reports.h"
+#include "harness/test_command/frameworks/framework.h"
 
 namespace wt::harness::launch {
 
-struct TestChoice {
-  bool is_survey = false;  // The whole command runs, and every test program reports.
-  // The test programs that the survey has seen, by their keys. Only the chosen one runs.
-  std::map<std::string, Framework> programs{};
-  std::string program{};
-  std::string test{};
-  std::vector<std::string> arguments{};  // TestProgram::options and ReportedTest::selector
-  bool has_delays = false;
+// The report of a CTest has this name, followed by the key of that CTest.
+inline constexpr const char* kCtestReport = "ctest-";
 
-  // A search of faults runs each test of a compiled program alone anyway.
-  bool only_lists() const { return is_survey && !has_delays; }
+struct TestChoice {
+  // A survey, which runs the whole command, has one of the first two.
+  TestTask task = TestTask::run_alone;
+  // The frameworks of the programs that the survey has seen, by their keys. Only the chosen program runs.
+  std::map<std::string, std::string> programs{};
+  std::string program{};
+  Words selector{};                              // See ProgramStart.
+  std::map<std::string, Words> ctest_options{};  // by the key of a CTest
+  bool overlaps_tests = false;
+  std::set<std::string> serial_programs{};  // The keys of those that refuse to overlap their tests.
+  bool times_exceptions = false;
+
+  bool is_survey() const { return task != TestTask::run_alone; }
 };
 
 class Probes final : public process::ProgramAdapter {
@@ -34,20 +39,17 @@ class Probes final : public process::ProgramAdapter {
   const std::vector<TestProgram>& programs() const { return programs_; }
 
  private:
-  void adapt_compiled(process::Program& program, const std::string& name, Framework framework,
-                      const std::string& report) const;
-  void adapt_pytest(process::Variables& variables) const;
-  void adapt_node(std::vector<std::string>& arguments, const std::string& report) const;
-  void adapt_junit(process::Program& program, process::Variables& variables) const;
+  const Framework* recognise(const process::Program& program);
+  void adapt_ctest(const std::string& key, ProgramStart& start) const;
 
   const TestChoice choice_;
   const std::filesystem::path folder_;
   const std::filesystem::path session_;
   std::vector<TestProgram> programs_;
+  std::map<std::string, const Framework*> marked_tests_;  // by their paths
 };
 
 // Takes the folder after the run. Returns false if the program has turned out to have no framework.
-bool read_probe(const std::filesystem::path& folder, std::size_t number, const TestChoice& choice,
-                TestProgram& program);
+bool read_probe(const std::filesystem::path& folder, std::size_t number, TestTask task, TestProgram& program);
 
 }  // namespace wt::harness::launch

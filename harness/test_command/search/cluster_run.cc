@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <fstream>
+#include <span>
 #include <tuple>
 
 #include "harness/check/traffic/history_reader.h"
@@ -15,7 +16,8 @@ namespace wt::harness::launch {
 using namespace traffic;
 
 ClusterRun::ClusterRun(const std::filesystem::path& files, std::size_t number)
-    : recording(search::cluster_folder(files, number) + "/run.wtj") {
+    : recording(search::cluster_folder(files, number) + "/run.wtj"),
+      moments_(read_file(files.string() + search::kMomentsFile)) {
   std::ifstream events(search::cluster_folder(files, number) + "/events");
   for (std::string line; std::getline(events, line);) {
     const json::value event = parse_or_null(line);
@@ -89,6 +91,51 @@ bool ClusterRun::has_given_up() const {
     if (request.hit) unrepeated.emplace(request.client_id, request.api);
   }
   return !unrepeated.empty();
+}
+
+std::string_view ClusterRun::moments_since_last_fault(const TestEnding& ending) const {
+  std::string_view moments = std::string_view(moments_).substr(0, ending.moment.value_or(moments_.size()));
+  moments.remove_prefix(std::min(moments.rfind(search::kFaultMoment), moments.size()));
+  return moments.substr(0, moments.find(search::kUnwindingMoment));
+}
+
+bool ClusterRun::has_consumer_from(std::size_t request) const {
+  static const RE2 kPreparesRead("ListOffsets|OffsetFetch|JoinGroup|(Consumer|Share)GroupHeartbeat");
+  return std::ranges::any_of(std::span(history.requests).subspan(request), [](const ClientRequest& one) {
+    return (one.reads() && !one.commits()) || one.shares() || RE2::FullMatch(one.api, kPreparesRead);
+  });
+}
+
+bool ClusterRun::has_read_result(const TestEnding& ending) const {
+  const std::string_view moments = moments_since_last_fault(ending);
+  if (moments.find(search::kRecordsMoment) != std::string_view::npos) return true;
+  const auto end = std::ranges::find_if(
+      windows, [](const auto& one) { return one.first.is_marked && !one.first.is_open; });
+  if (moments.find(search::kEndOfFaultsMoment) == std::string_view::npos || end == windows.end())
+    return false;
+  // A consumer of Pulsar waits without any request.
+  return has_consumer_from(end->second) ||
+         std::ranges::count(history.requests, "SUBSCRIBE", &ClientRequest::api) > 0;
+}
+
+bool ClusterRun::reads_after_refusal(const TestEnding& ending) const {
+  const auto refused = std::ranges::find_if(history.requests, [](const ClientRequest& one) {
+    return one.hit && one.writes() && !one.error.empty();
+  });
+  if (refused == history.requests.end()) return false;
+  return moments_since_last_fault(ending).find(search::kRecordsMoment) != std::string_view::npos ||
+         has_consumer_from(static_cast<std::size_t>(refused - history.requests.begin()));
+}
+
+bool ClusterRun::counts_before(std::size_t window, const std::vector<faults::Fault>& faults,
+                               TimeNs time_ns) const {
+  if (window >= windows.size()) return false;
+  return std::ranges::any_of(
+      std::span(history.requests).subspan(windows[window].second), [&](const ClientRequest& one) {
+        return history.wall_start_ns + one.time_ns < time_ns &&
+               std::ranges::any_of(faults,
+                                   [&one](const faults::Fault& fault) { return fault.site.api == one.api; });
+      });
 }
 
 }  // namespace wt::harness::launch

@@ -4,12 +4,15 @@
 #include <filesystem>
 #include <map>
 
+#include "harness/process/faults/fault.h"
 #include "harness/search/names.h"
 #include "harness/search/test_folder.h"
+#include "harness/test_command/frameworks/test_report.h"
 
 namespace wt::harness::launch {
 
-struct ClusterRun {
+class ClusterRun {
+ public:
   std::string recording;
   std::string obstacle;  // Why it cannot have faults.
   std::map<std::size_t, std::uint64_t>
@@ -29,6 +32,18 @@ struct ClusterRun {
   std::set<std::size_t> administrative_lookups() const;
   // Whether a client has never sent a struck request's API again.
   bool has_given_up() const;
+  // Whether the test had begun to read its result when its failure arose, with no fault since.
+  bool has_read_result(const TestEnding& ending) const;
+  // Whether a write was refused, and the test has gone on to read.
+  bool reads_after_refusal(const TestEnding& ending) const;
+  // Whether a rule of the window counts requests that precede this Unix time.
+  bool counts_before(std::size_t window, const std::vector<faults::Fault>& faults, TimeNs time_ns) const;
+
+ private:
+  std::string_view moments_since_last_fault(const TestEnding& ending) const;
+  bool has_consumer_from(std::size_t request) const;
+
+  std::string moments_;  // See search::kMomentsFile.
 };
 
 }  // namespace wt::harness::launch

@@ -13,6 +13,7 @@
 #include "harness/host/system/kept_recordings.h"
 #include "harness/search/command_output.h"
 #include "harness/search/timeline_views.h"
+#include "harness/test_command/frameworks/shared_steps.h"
 
 namespace wt::harness::launch {
 namespace {
@@ -34,6 +35,11 @@ std::string ending_sentence(const SuiteTest& test, const TestEnding& ending) {
   std::string text = absl::StrReplaceAll(ending.text, {{"\n", " "}, {"\t", " "}});
   absl::RemoveExtraAsciiWhitespace(&text);
   return sentence + (text.empty() ? "." : ": " + shortened(text, kMaxText_bytes));
+}
+
+std::string place_of(const TestEnding& ending) {
+  if (ending.line <= 0) return "";
+  return absl::StrCat(std::filesystem::path(ending.file).filename().string(), ":", ending.line);
 }
 
 std::string ending_cause(const SuiteTest& test, const TestEnding& ending) {
@@ -66,15 +72,15 @@ void add_diagnosis(search::Outcome& outcome) {
   if (!diagnosis.empty())
     std::ranges::copy(search::wrapped_lines(diagnosis, search::kReportColumns - 4, kDiagnosisLines),
                       back_inserter(outcome.timeline));
-  const std::string& test = outcome.verdict.topic;
+  const std::string& test = outcome.verdict.test;
   outcome.recording =
       save_recording(search::read_file(outcome.recording), test.empty() ? "command" : test).value_or("");
 }
 
 std::string failure_alone(const SuiteTest& test, const AloneRun& run) {
   if (!run.problem.empty()) return test.subject() + " cannot run alone. " + run.problem;
-  // Go's list has the tests that -skip leaves out.
-  const bool is_missing = run.ending.how == How::absent && test.program->framework != Framework::go;
+  const bool is_missing =
+      run.ending.how == How::absent && !test.program->framework->traits.lists_excluded_tests;
   if (!run.ending.has_failed() && !is_missing) return "";
   std::string text = "Alone and without faults, " + ending_sentence(test, run.ending);
   for (const std::string& line : telling_output(run)) text += "\n    | " + line;

@@ -8,6 +8,8 @@ namespace wt::harness::launch {
 
 // "test_orders fails at test_shop.py:12: assert 2 == 1"
 std::string ending_sentence(const SuiteTest& test, const TestEnding& ending);
+// Failures of one test with the same place count as one. It is the line of the assertion, if that is known.
+std::string place_of(const TestEnding& ending);
 // Returns what the failures of one finding share. It has the text of a line instead of its number, so that it
 // survives an edit elsewhere in the file.
 std::string ending_cause(const SuiteTest& test, const TestEnding& ending);

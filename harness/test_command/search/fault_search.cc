@@ -12,6 +12,7 @@
 #include "harness/core/timeline/text.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
+#include "harness/search/test_names.h"
 #include "harness/test_command/search/endings.h"
 #include "harness/test_command/search/test_runner.h"
 
@@ -32,11 +33,12 @@ bool names_test(const std::string& option, const SuiteTest& test) {
   return !test.name.empty() && (option == test.name || option.starts_with(test.name + ": "));
 }
 
-void complete_finding(search::Outcome& example) {
-  const std::string& test = example.verdict.topic;
-  const std::string prefix = test.empty() ? "\n" : test + ": ";
-  example.timeline = {"Fault:    " + absl::StrReplaceAll(example.fault, {{prefix, ""}})};
+void complete_finding(search::Finding& finding) {
+  search::Outcome& example = finding.example;
+  example.timeline = {"Fault:    " + search::name_within_test(example.fault, example.verdict.test)};
   add_diagnosis(example);
+  std::erase(finding.others, example.fault);
+  for (std::string& other : finding.others) other = search::name_within_test(other, example.verdict.test);
 }
 
 class FaultSearch {
@@ -46,6 +48,7 @@ class FaultSearch {
   std::optional<SearchError> run();
 
  private:
+  void respell_options();
   std::vector<const SuiteTest*> choose_tests();
   void learn_faults(const std::vector<const SuiteTest*>& tests);
   void take_test(const SuiteTest& test, TestFaults faults);
@@ -65,6 +68,16 @@ class FaultSearch {
   std::map<std::string, std::set<std::string>> unsearched_;  // by the reason
   bool fails_without_faults_ = false;
 };
+
+// The user may write the name of a test as its runner does.
+void FaultSearch::respell_options() {
+  for (const SuiteTest& test : suite_.tests()) {
+    if (test.spelling == test.name) continue;
+    for (std::vector<std::string>* options : {&settings_.only, &settings_.without}) {
+      for (std::string& option : *options) absl::StrReplaceAll({{test.spelling, test.name}}, &option);
+    }
+  }
+}
 
 // --only and --without may name whole tests, which then need no run.
 std::vector<const SuiteTest*> FaultSearch::choose_tests() {
@@ -203,7 +216,7 @@ void FaultSearch::doubt_unjudged_tests() {
   std::set<std::string> tried;
   std::set<std::string> judged;
   for (const search::Outcome& outcome : summary_.outcomes) {
-    const std::string name = outcome.verdict.topic.empty() ? "the command" : outcome.verdict.topic;
+    const std::string name = outcome.verdict.test.empty() ? "the command" : outcome.verdict.test;
     tried.insert(name);
     if (outcome.verdict.kind == VerdictKind::passed || oracle::is_failure(outcome.verdict.kind))
       judged.insert(name);
@@ -226,6 +239,8 @@ std::optional<SearchError> FaultSearch::run() {
   if (suite_.needs_build_tool() && std::exchange(settings_.jobs, 1) > 1)
     warn("Each run starts the build tool, so there is only one job.");
   state_.catalogue.is_repeatable = true;
+  std::ranges::copy(suite_.disagreements(), back_inserter(summary_.doubts));
+  respell_options();
   learn_faults(choose_tests());
   if (settings_.is_interrupted()) return SearchError{interrupted, "Interrupted."};
   if (searched_.empty() && settings_.is_time_over()) return SearchError{never_ends, search::kNoTimeForFaults};
@@ -237,20 +252,10 @@ std::optional<SearchError> FaultSearch::run() {
     search::Settings without_further_runs = settings_;  // The runner draws its own.
     without_further_runs.time_ns = 0;
     const StatusOr<search::Plan> plan = search::Plan::make(state_.catalogue, without_further_runs);
-    if (!plan.ok())
-      return SearchError{
-          usage, absl::StrReplaceAll(
-                     std::string(message_of(plan.status())),
-                     {{"--list shows the faults",
-                       "a name looks like " + shell_quoted(state_.catalogue.listed.front().name())}})};
+    if (!plan.ok()) return SearchError{usage, std::string(message_of(plan.status()))};
     search::run_search(*plan, runner_, settings_, state_);
   }
-  for (search::Finding& finding : summary_.findings) {
-    complete_finding(finding.example);
-    std::erase(finding.others, finding.example.fault);
-    const std::string& test = finding.example.verdict.topic;
-    for (std::string& other : finding.others) other.erase(0, test.empty() ? 0 : test.size() + 2);
-  }
+  for (search::Finding& finding : summary_.findings) complete_finding(finding);
   describe_coverage();
   doubt_unjudged_tests();
   if (settings_.is_interrupted()) return SearchError{interrupted, ""};

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/check/traffic/json_access.h"
 #include "harness/core/timeline/text.h"
 #include "harness/host/system/environment.h"
 #include "harness/host/system/test_run.h"
@@ -27,32 +28,52 @@ std::string end_of_output(const TestRun& run) {
   return output.erase(std::min(output.size(), output.find(absl::StrCat("wavetank: ", kTimelineBelowServe))));
 }
 
-// The first failure that the framework reports counts, even if the process hangs or dies afterwards.
-TestEnding ending_of(const SuiteTest& test, const Simulation& simulation, int exit_code) {
-  TestEnding ending;
-  bool is_complete = true;
-  for (const TestProgram& program : simulation.programs) {
-    is_complete = is_complete && program.is_complete;
-    for (const ReportedTest& one : program.tests) {
-      // Catch2 takes a star in a name for any text.
-      if (is_compiled(program.framework) && one.name != test.reported->name &&
-          test.reported->name.find('*') != std::string::npos)
-        continue;
-      if (one.ending.has_failed()) return one.ending;
-      ending.how = std::max(ending.how, one.ending.how);
-      if (one.ending.subtests) ending.subtests = one.ending.subtests;
+// The test may judge the set-up of its class, but no test that has only come with it.
+void take_ending(const SuiteTest& test, const TestProgram& program, AloneRun& run) {
+  const bool has_own = std::ranges::count(program.tests, test.reported->id, &ReportedTest::id) > 0;
+  for (const ReportedTest& one : program.tests) {
+    if (has_own && one.id != test.reported->id && one.cases > 0) {
+      run.has_failed_companion = run.has_failed_companion || one.ending.has_failed();
+    } else if (!run.ending.has_failed() && one.ending.how > run.ending.how) {
+      run.ending = one.ending;
     }
+    if (one.id == test.reported->id) run.began_ns = one.began_ns;
   }
-  if (simulation.end.hangs) return {.how = How::hang, .text = simulation.end.problem};
+  if (!run.ending.has_failed() && program.outside.has_failed() && !run.has_failed_companion)
+    run.ending = program.outside;
+  run.exit_codes.runner = program.exit_code.value_or(0);
+  run.output.insert(0, program.output);
+}
+
+// The first failure that the framework reports counts, even if the process hangs or dies afterwards.
+void take_ending(const SuiteTest& test, const Simulation& simulation, int exit_code, AloneRun& run) {
+  run.exit_codes.command = exit_code;
+  for (const TestProgram& program : simulation.programs) take_ending(test, program, run);
+  if (run.ending.has_failed() || run.has_failed_companion) return;
   const std::string code = absl::StrCat("Its exit code is ", exit_code, ".");
-  if (exit_code > 128 || !is_complete || ending.how == How::unfinished)
-    return {.how = How::crash, .text = code};
-  if (test.program != nullptr) return ending;
-  return {.how = exit_code == 0 ? How::passed : How::assertion, .text = code};
+  if (simulation.end.hangs) {
+    run.ending = {.how = How::hang, .text = simulation.end.problem};
+  } else if (exit_code > 128 || run.ending.how == How::unfinished ||
+             !std::ranges::all_of(simulation.programs, &TestProgram::is_complete)) {
+    run.ending = {.how = How::crash, .text = code};
+  } else if (test.program == nullptr) {
+    run.ending = {.how = exit_code == 0 ? How::passed : How::assertion, .text = code};
+  }
+}
+
+std::map<std::string, CtestEntries> ctests_in(const Simulation& simulation) {
+  std::map<std::string, CtestEntries> all;
+  for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(simulation.files)) {
+    const std::string name = file.path().filename();
+    if (name.starts_with(kCtestReport))
+      all.try_emplace(name.substr(std::string_view(kCtestReport).size()), traffic::read_file(file.path()),
+                      simulation.programs);
+  }
+  return all;
 }
 
 int survey(const TestRun& run) {
-  RunPlan{.choice = {.is_survey = true}, .limit_ns = run.wait_limit_s * kSecond_ns, .learns = true}.save(
+  RunPlan{.choice = {.task = TestTask::list}, .limit_ns = run.wait_limit_s * kSecond_ns, .learns = true}.save(
       run.folder);
   return run_apart(run);
 }
@@ -85,16 +106,19 @@ const Simulation* busiest_of(const std::vector<Simulation>& simulations) {
 
 Suite::Suite(const TestRun& run) : Suite(run, survey(run)) {}
 
-Suite::Suite(const TestRun& run, int exit_code) : run_(run) {
+Suite::Suite(const TestRun& run, int exit_code)
+    : run_(run), survey_(RunPlan::find_in(run.folder).value().choice) {
   constexpr std::size_t kLastLines = 15;
   RunFacts facts = RunFacts::sum_in(run.folder);
   warnings_ = std::move(facts.warnings);
   warnings_.merge(facts.cluster_warnings);
-  simulations_ = Simulation::all_in(run.folder, RunPlan::find_in(run.folder).value().choice);
+  simulations_ = Simulation::all_in(run.folder, survey_);
   bool is_complete = true;
   for (Simulation& simulation : simulations_) {
     add_tests(simulation);
-    is_complete = is_complete && std::ranges::all_of(simulation.programs, &TestProgram::is_complete);
+    is_complete = is_complete && std::ranges::all_of(simulation.programs, [](const TestProgram& program) {
+                    return program.is_complete && !program.outside.has_failed();
+                  });
   }
   make_names_unique();
   const auto has_failed = [](const SuiteTest& test) {
@@ -105,11 +129,25 @@ Suite::Suite(const TestRun& run, int exit_code) : run_(run) {
                           search::quoted_lines(" It last printed:", end_of_output(run), kLastLines));
 }
 
-void Suite::add_tests(Simulation& simulation) {
-  for (const TestProgram& program : simulation.programs) {
-    for (const ReportedTest& test : program.tests)
-      tests_.push_back({test.name, &simulation, &program, &test});
+// A script may start a program again to rerun its failed tests. Their first failure counts.
+void Suite::add_program(const Simulation& simulation, const TestProgram& program) {
+  std::int64_t cases = 0;
+  for (const ReportedTest& test : program.tests) {
+    cases += test.cases;
+    const std::string key = absl::StrCat(program.folder, "\n", program.title, "\n", test.id);
+    if (failed_tests_.contains(key)) continue;
+    if (test.ending.has_failed()) failed_tests_.insert(key);
+    tests_.push_back({test.name, &simulation, &program, &test});
   }
+  if (program.is_complete && program.count.value_or(cases) != cases)
+    disagreements_.push_back(absl::StrCat(program.framework->traits.name, " counts ",
+                                          counted(program.count.value_or(0), "test"), " in ",
+                                          printable(program.title), ", but has reported ", cases, "."));
+}
+
+void Suite::add_tests(Simulation& simulation) {
+  for (const TestProgram& program : simulation.programs) add_program(simulation, program);
+  ctests_[&simulation] = ctests_in(simulation);
   if (!simulation.programs.empty() || simulation.end.requests == 0 || simulation.end.exit_code != 0 ||
       !simulation.end.problem.empty())
     return;
@@ -124,16 +162,37 @@ void Suite::add_tests(Simulation& simulation) {
   tests_.push_back({name, &simulation});
 }
 
-// " + " joins the names of several faults.
+// Only equal names change, so stored results keep the others. " + " joins the names of several faults.
 void Suite::make_names_unique() {
-  std::map<std::string, int> counts;
-  for (const SuiteTest& test : tests_) ++counts[test.name];
+  std::map<std::string, std::multiset<const TestProgram*>> owners;
+  for (const SuiteTest& test : tests_) owners[test.name].insert(test.program);
   std::map<std::string, int> taken;
   for (SuiteTest& test : tests_) {
-    if (counts[test.name] > 1 && test.program != nullptr) test.name.insert(0, test.program->title + " ");
-    test.name = absl::StrReplaceAll(printable(test.name), {{" + ", "+"}});
-    if (const int number = ++taken[test.name]; number > 1) absl::StrAppend(&test.name, " (", number, ")");
+    const std::multiset<const TestProgram*>& programs = owners[test.name];
+    if (test.program != nullptr) {
+      const std::size_t in_program = programs.count(test.program);
+      if (in_program < programs.size()) test.name.insert(0, test.program->title + " ");
+      if (in_program > 1 && !test.reported->qualifier.empty())
+        test.name += " (" + test.reported->qualifier + ")";
+    }
+    test.spelling = printable(test.name);
+    test.name = absl::StrReplaceAll(test.spelling, {{" + ", "+"}});
+    if (const int number = ++taken[test.name]; number > 1)
+      test.spelling = test.name += absl::StrCat(" (", number, ")");
   }
+}
+
+TestChoice Suite::choice_of(const SuiteTest& test) const {
+  TestChoice choice{.overlaps_tests = survey_.overlaps_tests, .serial_programs = survey_.serial_programs};
+  if (test.program == nullptr) return choice;
+  choice.program = test.program->key;
+  choice.selector = test.program->options;
+  std::ranges::copy(test.reported->selector, back_inserter(choice.selector));
+  for (const TestProgram& program : test.simulation->programs)
+    choice.programs[program.key] = program.framework->traits.name;
+  for (const auto& [key, entries] : ctests_.at(test.simulation))
+    choice.ctest_options[key] = entries.options_for(*test.program);
+  return choice;
 }
 
 std::filesystem::path Suite::own_folder() const {
@@ -149,14 +208,9 @@ AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan pla
   TestRun run = run_;
   run.seed = seed;
   run.folder = own_folder();
-  if (test.program != nullptr) {
-    plan.choice = {
-        .program = test.program->key, .test = test.reported->name, .arguments = test.program->options};
-    std::ranges::copy(test.reported->selector, back_inserter(plan.choice.arguments));
-    for (const TestProgram& program : test.simulation->programs)
-      plan.choice.programs[program.key] = program.framework;
-  }
-  plan.choice.has_delays = run.max_delay_ms > 0;
+  const bool times_exceptions = plan.choice.times_exceptions;
+  plan.choice = choice_of(test);
+  plan.choice.times_exceptions = times_exceptions;
   plan.has_branches = trunk != nullptr && !needs_build_tool_;
   if (plan.has_branches) run.folder += "-trunk";
   std::error_code ignored;
@@ -171,7 +225,9 @@ AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan pla
   const std::vector<Simulation> all = Simulation::all_in(run.folder, plan.choice);
   const Simulation* const busiest = busiest_of(all);
   AloneRun out = leftovers_of(run, busiest);
-  if (busiest != nullptr) out.ending = ending_of(test, *busiest, exit_code);
+  if (busiest != nullptr) take_ending(test, *busiest, exit_code, out);
+  if (out.ending.how == How::crash && test.program != nullptr)
+    test.program->framework->explain_crash(out.output, out.ending);
   return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "harness/test_command/frameworks/ctest.h"
 #include "harness/test_command/run_apart.h"
 #include "harness/test_command/watched_run.h"
 
@@ -14,13 +15,24 @@ struct SuiteTest {
   // Both are null without a known framework.
   const TestProgram* program = nullptr;
   const ReportedTest* reported = nullptr;
+  std::string spelling{};  // The name before " + " was taken out of it.
 
   std::string subject() const { return name.empty() ? "The command" : name; }
 };
 
+// A script may replace the runner's own.
+struct ExitCodes {
+  int command = 0;
+  int runner = 0;
+  bool operator==(const ExitCodes&) const = default;
+};
+
 struct AloneRun {
   TestEnding ending;
-  std::string problem;  // Why the simulation could not run it.
+  ExitCodes exit_codes;
+  bool has_failed_companion = false;  // See ReportedTest::selected.
+  std::int64_t began_ns = 0;          // See ReportedTest.
+  std::string problem;                // Why the simulation could not run it.
   DurationNs duration_ns = 0;
   std::filesystem::path files;  // See Simulation.
   std::string output;           // Only its end is kept.
@@ -47,6 +59,9 @@ class Suite {
   const std::vector<Simulation>& simulations() const { return simulations_; }
   // Says how the survey has failed, unless failed tests explain that.
   const std::string& failure() const { return failure_; }
+  // Each says that a runner has counted other tests than it has reported.
+  const std::vector<std::string>& disagreements() const { return disagreements_; }
+  const TestChoice& survey_choice() const { return survey_; }
   const std::set<std::string>& warnings() const { return warnings_; }
   // Each run then starts the build tool, whose files are real.
   bool needs_build_tool() const { return needs_build_tool_; }
@@ -57,11 +72,17 @@ class Suite {
 
  private:
   void add_tests(Simulation& simulation);
+  void add_program(const Simulation& simulation, const TestProgram& program);
   void make_names_unique();
+  TestChoice choice_of(const SuiteTest& test) const;
   std::filesystem::path own_folder() const;
 
   const TestRun& run_;
+  const TestChoice survey_;
   std::vector<Simulation> simulations_;
+  std::map<const Simulation*, std::map<std::string, CtestEntries>> ctests_;  // by their keys
+  std::set<std::string> failed_tests_;
+  std::vector<std::string> disagreements_;
   std::vector<SuiteTest> tests_;
   std::string failure_;
   std::set<std::string> warnings_;

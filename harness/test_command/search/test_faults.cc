@@ -25,7 +25,8 @@ using Requests = std::map<std::string, std::vector<std::size_t>>;
 // A test mostly begins by feeding input and ends by reading output. The work between them shows in the first
 // write to each topic, and in the first Fetch that brings records.
 std::set<std::uint64_t> chosen_passes(const History& history, const std::vector<std::size_t>& requests,
-                                      const std::set<std::size_t>& spared, bool is_marked) {
+                                      const std::set<std::size_t>& spared, bool is_marked,
+                                      std::uint64_t tests) {
   constexpr std::uint64_t kMaxPasses = 6;
   const bool changes_state = faults::changes_state(history.requests[requests.front()].api);
   std::set<std::size_t> delivering;
@@ -43,12 +44,15 @@ std::set<std::uint64_t> chosen_passes(const History& history, const std::vector<
   for (const std::uint64_t pass :
        faults::spread(requests.size(), is_marked && changes_state ? kMaxPasses : 0))
     passes.insert(pass);
+  // Tests that run together each have a first and a last request.
+  for (const std::uint64_t pass : faults::spread(requests.size(), tests > 1 ? 2 * tests : 0))
+    passes.insert(pass);
   return passes;
 }
 
 // The rules have no filter for a name, because tests often draw the names of their topics and groups.
 std::vector<Fault> faults_at(const History& history, const Requests& requests,
-                             const std::set<std::size_t>& spared, bool is_marked) {
+                             const std::set<std::size_t>& spared, bool is_marked, std::uint64_t tests) {
   faults::Passes passes;
   for (const auto& [api, all] : requests)
     passes[faults::counter_name(*faults::find_request(api))] = all.size();
@@ -62,7 +66,7 @@ std::vector<Fault> faults_at(const History& history, const Requests& requests,
     // An ACK mostly has no response.
     if (kind.site.api == "ACK") kind = faults::request_fault(kind.kind, kind.site);
     const std::vector<std::size_t>& all = requests.at(kind.site.api);
-    for (const std::uint64_t pass : chosen_passes(history, all, spared, is_marked)) {
+    for (const std::uint64_t pass : chosen_passes(history, all, spared, is_marked, tests)) {
       Fault& fault = found.emplace_back(kind.at(pass));
       const auto software = history.software.find(history.requests[all[pass - 1]].connection);
       if (fault.kind == Kind::refused && software != history.software.end() &&
@@ -73,7 +77,7 @@ std::vector<Fault> faults_at(const History& history, const Requests& requests,
   return found;
 }
 
-void add_parts(const ClusterRun& run, std::size_t cluster, DurationNs duration_ns,
+void add_parts(const ClusterRun& run, std::size_t cluster, const AloneRun& alone, std::uint64_t tests,
                std::vector<TestPart>& parts) {
   const std::int64_t legal_copies = run.legal_copies();
   const std::set<std::size_t> spared = run.administrative_lookups();
@@ -86,8 +90,8 @@ void add_parts(const ClusterRun& run, std::size_t cluster, DurationNs duration_n
       if (const std::string& api = run.history.requests[at].api; faults::find_request(api) != nullptr)
         requests[api].push_back(at);
     }
-    parts.push_back({cluster, window.number, window.is_marked, legal_copies, duration_ns,
-                     faults_at(run.history, requests, spared, window.is_marked)});
+    parts.push_back({cluster, window.number, window.is_marked, legal_copies, alone.duration_ns,
+                     alone.exit_codes, faults_at(run.history, requests, spared, window.is_marked, tests)});
   }
 }
 
@@ -102,13 +106,17 @@ TestFaults TestFaults::of(const SuiteTest& test, const AloneRun& run) {
   if (const TestCounts counts = run.ending.counts(); counts.skipped > 0 || counts.passed == 0)
     out.obstacles.emplace_back(counts.skipped > 0 ? "subtests have skipped"
                                                   : "the filter matches no subtest");
+  const auto tests = static_cast<std::uint64_t>(test.reported == nullptr ? 1 : test.reported->selected);
+  if (tests > 1)
+    out.obstacles.emplace_back(
+        "the runner cannot tell it from another of its name, with which it shares the faults");
   std::vector<TestPart> parts;
   for (std::size_t number = 0; search::file_exists(search::cluster_folder(run.files, number)); ++number) {
     ClusterRun cluster(run.files, number);
     if (cluster.obstacle.empty()) cluster.replay();
     if (const std::string why = cluster.obstacle + cluster.history.problem; !why.empty())
       out.obstacles.push_back(why);
-    add_parts(cluster, number, run.duration_ns, parts);
+    add_parts(cluster, number, run, tests, parts);
   }
   // What precedes any_faults() only sets the test up.
   const bool is_marked = std::ranges::any_of(parts, &TestPart::is_marked);
@@ -135,6 +143,8 @@ json::value TestFaults::to_json() const {
                                   {"is_marked", part.is_marked},
                                   {"legal_copies", part.legal_copies},
                                   {"duration_ns", part.duration_ns},
+                                  {"exit_code", part.exit_codes.command},
+                                  {"exit_code_of_runner", part.exit_codes.runner},
                                   {"faults", faults::to_json(part.faults)}});
   return json::object{{"failure", as_utf8(failure)},
                       {"is_skipped", is_skipped},
@@ -151,9 +161,13 @@ TestFaults TestFaults::from_json(const json::value& value) {
                  texts_at(value, "warnings")};
   if (!value.is_object()) out.failure = "The process of a run has died.";
   for (const json::value& part : items(member(value, "parts")))
-    out.parts.push_back({number_at<std::size_t>(part, "cluster"), number_at<std::size_t>(part, "window"),
-                         flag_at(part, "is_marked"), number_at(part, "legal_copies"),
-                         number_at(part, "duration_ns"), faults::faults_from_json(member(part, "faults"))});
+    out.parts.push_back({number_at<std::size_t>(part, "cluster"),
+                         number_at<std::size_t>(part, "window"),
+                         flag_at(part, "is_marked"),
+                         number_at(part, "legal_copies"),
+                         number_at(part, "duration_ns"),
+                         {number_at<int>(part, "exit_code"), number_at<int>(part, "exit_code_of_runner")},
+                         faults::faults_from_json(member(part, "faults"))});
   return out;
 }
 

@@ -14,6 +14,7 @@ struct TestPart {
   bool is_marked = false;
   std::int64_t legal_copies = 0;  // See ClusterRun.
   DurationNs duration_ns = 0;     // of the whole test
+  ExitCodes exit_codes{};
   std::vector<faults::Fault> faults{};
 };
 

@@ -4,6 +4,7 @@
 
 #include "harness/process/supervisor/problem.h"
 #include "harness/search/run_folder.h"
+#include "harness/test_command/frameworks/shared_steps.h"
 #include "harness/test_command/search/endings.h"
 #include "harness/test_command/search/test_verdict.h"
 #include "harness/test_command/test_terminal.h"
@@ -17,10 +18,43 @@ using namespace traffic;
 using faults::Fault;
 using oracle::VerdictKind;
 
+namespace {
+
+// The runner knows of failures that it charges to no test, so its exit code must be the usual one.
+void heed_exit_codes(const ExitCodes& usual, AloneRun& run) {
+  if (run.has_failed_companion || run.ending.how != How::passed || run.exit_codes == usual) return;
+  const auto code = run.exit_codes.runner != usual.runner ? &ExitCodes::runner : &ExitCodes::command;
+  run.ending = {.how = How::assertion,
+                .text = absl::StrCat("The runner has no failed test, but the exit code is ",
+                                     run.exit_codes.*code, " instead of ", usual.*code, ".")};
+}
+
+// A rule counts requests from the line at which it is added.
+std::string paste_advice(const SuiteTest& test, const TestPart& part, bool counts_set_up) {
+  if (counts_set_up && !part.is_marked)
+    return "The rule counts requests that precede the test's own code, so only the Repeat line can hold this "
+           "fault.";
+  std::string advice = "Where the cluster has just started, before its first client connects.";
+  if (part.window > 0)
+    advice =
+        "After the reset() that begins this part, or at the first line of the test if a fixture calls that.";
+  if (test.reported != nullptr && test.reported->began_ns != 0 && part.window == 0)
+    advice = "At the first line of the test, or where that has started its cluster.";
+  if (part.is_marked) advice = "In place of any_faults(), or after a reset() that follows that.";
+  if (test.program == nullptr || !has_word(test.simulation->start.command, "serve")) return advice;
+  const std::string attach = test.program->framework->traits.attach;
+  return advice + (attach.empty() ? " The cluster is that of 'wavetank serve', so POST the rule of --json to "
+                                    "$WAVETANK_CONTROL/v1/rules."
+                                  : " Get the cluster with: " + attach);
+}
+
+}  // namespace
+
 void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue& catalogue) {
   for (TestPart& part : faults.parts) {
     for (const Fault& fault : part.faults) {
       catalogue.listed.push_back(fault);
+      catalogue.tests[fault.stem] = test.name;
       // A step lets --only name any pass.
       if (targets_by_stem_.emplace(fault.stem, targets_.size()).second && !settings_.only.empty())
         catalogue.steps.push_back({fault});
@@ -32,6 +66,7 @@ void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue
 AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& faults, std::uint64_t seed,
                               Trunk* trunk) const {
   RunPlan plan;
+  plan.choice.times_exceptions = target.part.is_marked;
   plan.clusters =
       json::serialize(json::object{{"cluster", target.part.cluster}, {"window", target.part.window}});
   plan.faults = json::serialize(faults::to_json(faults));
@@ -39,7 +74,9 @@ AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& fa
   plan.limit_ns =
       2 * target.part.duration_ns +
       from_ms(faults::kOutage_ms + faults::kWriteOutage_ms * std::max<std::int64_t>(1, std::ssize(faults)));
-  return suite_.run_alone(*target.test, seed, plan, trunk);
+  AloneRun run = suite_.run_alone(*target.test, seed, plan, trunk);
+  heed_exit_codes(target.part.exit_codes, run);
+  return run;
 }
 
 // The jobs share what these runs have shown, so each test pays for them once.
@@ -66,20 +103,30 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
   const Target& target = targets_[index];
   const SuiteTest& test = *target.test;
   if (std::ranges::any_of(faults, [&](const Fault& one) { return targets_by_stem_.at(one.stem) != index; }))
-    return {.verdict = {VerdictKind::unexplained, test.name, job.trial.name(), "",
-                        "the faults belonged to different tests or parts"}};
+    return {.verdict = {.kind = VerdictKind::unexplained,
+                        .sentence = job.trial.name(),
+                        .cause = "the faults belonged to different tests or parts"}};
   if (!job.is_thorough && std::exchange(target_of_trunk_, index) != index) trunk_.end();
   const AloneRun run = run_with(target, faults, run_.seed, job.is_thorough ? nullptr : &trunk_);
   ClusterRun cluster(run.files, target.part.cluster);
   search::Trial fired;
   for (const auto& fault : cluster.fired) fired.faults.push_back(faults.at(fault.first));
   search::Outcome outcome{.verdict = judge_test(test, target.part, fired, run, cluster),
-                          .details = {{"fired", fired.faults.size()}}};
+                          .details = {{"fired", fired.faults.size()}},
+                          .place = place_of(run.ending)};
   oracle::Verdict& verdict = outcome.verdict;
-  if (!oracle::is_failure(verdict.kind)) return outcome;
+  if (!oracle::is_failure(verdict.kind)) {
+    outcome.reads_after_refusal =
+        fired.has({faults::Kind::refused}) && cluster.reads_after_refusal(run.ending);
+    return outcome;
+  }
 
   outcome.output = telling_output(run);
-  outcome.language = language_of(test.program == nullptr ? Framework::none : test.program->framework);
+  outcome.language = test.program == nullptr ? "http" : test.program->framework->traits.language;
+  // The fault may have ended the run before the test's own code.
+  const bool has_never_begun = run.began_ns == 0 && test.reported != nullptr && test.reported->began_ns != 0;
+  outcome.paste = paste_advice(
+      test, target.part, has_never_begun || cluster.counts_before(target.part.window, faults, run.began_ns));
   for (const Fault& fault : faults) outcome.rules.emplace_back(faults::rule_of(fault));
   if (fired.has({faults::Kind::crash_broker}))
     outcome.steps = "The search restarts the broker after a second.";
@@ -124,7 +171,7 @@ std::vector<search::Trial> TestRunner::draw_trials(const std::vector<search::Out
     });
     RandomStream random(fold64(fold64(hash_text(target.part.faults.front().stem), run_.seed), rounds_));
     for (std::int64_t lists = is_marked ? 20 : 6; lists > 0 && !pool.empty(); lists -= settings_.shards) {
-      search::Trial trial{.seed = run_.seed};
+      search::Trial trial{.seed = run_.seed, .test = target.test->name};
       for (std::uint64_t length = 2 + random.below(is_marked ? 3 : 1); length > 0; --length) {
         const Fault& fault = pool[random.below(pool.size())];
         // No setting protects a client from several brokers that fail together.

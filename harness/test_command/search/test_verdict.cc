@@ -13,22 +13,27 @@ oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const se
   // The cause of a note completes "In 3 runs, …".
   const auto verdict = [&](oracle::VerdictKind kind, const std::string& cause,
                            const std::string& defect = "") {
-    return oracle::Verdict{kind, test.name, ending_sentence(test, run.ending), defect, cause};
+    return oracle::Verdict{
+        .kind = kind, .sentence = ending_sentence(test, run.ending), .known_defect = defect, .cause = cause};
   };
   if (!run.problem.empty())
-    return {unexplained, test.name, run.problem, "", "the simulation could not go on"};
-  if (how == How::passed) return {fired.faults.empty() ? missed : passed, test.name};
+    return {.kind = unexplained, .sentence = run.problem, .cause = "the simulation could not go on"};
+  if (run.has_failed_companion && !run.ending.has_failed() && run.exit_codes != part.exit_codes &&
+      !fired.faults.empty())
+    return verdict(surfaced, "another test failed, which the runner cannot leave out");
+  if (how == How::passed) return {fired.faults.empty() ? missed : passed};
   if (fired.faults.empty()) return verdict(unexplained, "the test did not pass although no fault had fired");
   if (how == How::absent) return verdict(surfaced, "the command ended before its test");
   if (how == How::skipped) return verdict(surfaced, "the test skipped");
 
   cluster.replay();
-  if (!cluster.history.violation.empty()) return {internal_error, test.name, cluster.history.violation};
+  if (!cluster.history.violation.empty())
+    return {.kind = internal_error, .sentence = cluster.history.violation};
   if (const std::string defect =
           oracle::known_defect_in_test(cluster.history, search::facts_of(fired), how == How::hang);
       !defect.empty())
     return verdict(not_judged, "the test met a documented defect: " + defect, defect);
-  if (how == How::exception)
+  if (how == How::exception && !(part.is_marked && cluster.has_read_result(run.ending)))
     return verdict(surfaced, "an exception ended the test before any assertion had failed");
   if (how == How::assertion && !part.is_marked) {
     if (!std::ranges::all_of(fired.faults,
@@ -43,8 +48,8 @@ oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const se
     if (cluster.has_lost_bootstrap)
       return verdict(allowed, "an assertion failed after the only bootstrap broker had crashed");
     // Go has no exceptions. A test that waits in vain has not been told of the error.
-    if (test.program != nullptr && test.program->framework == Framework::go && cluster.has_given_up() &&
-        run.duration_ns < part.duration_ns + kSecond_ns)
+    if (test.program != nullptr && !test.program->framework->traits.has_exceptions &&
+        cluster.has_given_up() && run.duration_ns < part.duration_ns + kSecond_ns)
       return verdict(surfaced,
                      "a Go test failed without delay after an error that its client does not retry. After "
                      "any_faults() that would be a finding");

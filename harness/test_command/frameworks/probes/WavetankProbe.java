@@ -6,6 +6,9 @@ import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,8 +22,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -31,10 +36,16 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** Reports each test of the JUnit Platform to {@code wavetank test}, and runs one alone without its build tool. */
 public final class WavetankProbe implements TestExecutionListener {
   private static final String REPORT = System.getenv("WAVETANK_PROBE_REPORT");
+  private static final String MOMENTS = System.getenv("WAVETANK_PROBE_MOMENTS");
+  // Surefire has a further plan for each rerun.
+  private static final Set<String> PLANNED = ConcurrentHashMap.newKeySet();
   private static Properties propertiesAtStart = Agent.properties;
 
   private final File requests = new File(new File(REPORT).getParent(), "requests");
   private final Map<String, Long> requestsBefore = new ConcurrentHashMap<>();
+  private TestPlan plan;
+  private TestIdentifier lastTest;
+  private long requestsAtItsEnd;
 
   /** It loads in a JVM without JUnit too. */
   public static final class Agent {
@@ -53,15 +64,22 @@ public final class WavetankProbe implements TestExecutionListener {
   }
 
   @Override
-  public void testPlanExecutionStarted(TestPlan plan) {
+  public void testPlanExecutionStarted(TestPlan started) {
+    plan = started;
     if (propertiesAtStart == null) return;
     tell("\"options\":[" + options().stream().map(WavetankProbe::quoted).collect(Collectors.joining(",")) + "]");
     propertiesAtStart = null;
   }
 
   @Override
-  public void testPlanExecutionFinished(TestPlan plan) {
-    tell("\"done\":true");
+  public void testPlanExecutionFinished(TestPlan finished) {
+    for (TestIdentifier engine : finished.getRoots()) testsIn(engine).forEach(test -> PLANNED.add(test.getUniqueId()));
+    tell("\"done\":true,\"count\":" + PLANNED.size());
+  }
+
+  @Override
+  public void executionSkipped(TestIdentifier skipped, String reason) {
+    testsIn(skipped).forEach(test -> tell(named(test) + ",\"ending\":\"skipped\""));
   }
 
   @Override
@@ -70,20 +88,37 @@ public final class WavetankProbe implements TestExecutionListener {
     String parent = test.getParentId().filter(id -> id.contains("/")).orElse("");
     requestsBefore.put(test.getUniqueId(), requestsBefore.getOrDefault(parent, requests.length()));
     if (!test.isTest()) return;
-    tell(named(test) + ",\"ending\":\"unfinished\"");
+    tell(named(test) + ",\"ending\":\"unfinished\",\"began_ns\":" + ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
     new File("/proc/wavetank/start/" + nameOf(test)).canRead();
   }
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     boolean hasRequests = requests.length() > requestsBefore.remove(test.getUniqueId());
+    noteLateRequests(test);
     if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+      testsIn(test).forEach(unstarted -> tell(named(unstarted) + ",\"ending\":\"absent\""));
       tell(named(test) + "," + failure(test, result.getThrowable().orElseGet(AssertionError::new)));
     } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
+      executionSkipped(test, "");
       tell(named(test) + ",\"ending\":\"skipped\"");
     } else if (test.isTest()) {
       tell(named(test) + ",\"ending\":\"passed\",\"requests\":" + hasRequests);
     }
+  }
+
+  // Some run must have the requests that follow the last test of a class.
+  private synchronized void noteLateRequests(TestIdentifier finished) {
+    if (finished.isTest()) {
+      lastTest = finished;
+    } else if (lastTest != null && requests.length() > requestsAtItsEnd) {
+      tell(named(lastTest) + ",\"ending\":\"unfinished\",\"requests\":true");
+    }
+    requestsAtItsEnd = requests.length();
+  }
+
+  private Stream<TestIdentifier> testsIn(TestIdentifier node) {
+    return Stream.concat(Stream.of(node), plan.getDescendants(node).stream()).filter(TestIdentifier::isTest);
   }
 
   // A build tool sets the tests' properties only after the start.
@@ -122,8 +157,43 @@ public final class WavetankProbe implements TestExecutionListener {
     return (classOf(test).isEmpty() ? "" : classOf(test) + ".") + test.getLegacyReportingName().replace("()", "");
   }
 
+  // The failure of a class's set-up is reported like a test, but does not count as one.
   private static String named(TestIdentifier test) {
-    return "\"name\":" + quoted(nameOf(test)) + ",\"selector\":[" + quoted(test.getUniqueId()) + "]";
+    String id = quoted(test.getUniqueId());
+    String outermostClass = test.getUniqueId().replaceFirst("(?s)^[^/]*/\\[\\w+:([^\\]]*).*", "$1");
+    return "\"id\":" + id + ",\"name\":" + quoted(nameOf(test)) + ",\"qualifier\":" + quoted(outermostClass)
+        + ",\"selector\":[" + id + "],\"cases\":" + (test.isTest() ? 1 : 0);
+  }
+
+  // The JVM logs a throw, and again each frame that the exception reaches. A throw in the method of its origin is
+  // that of a new exception with the same words, unless the old one has not left that method.
+  private static int momentOf(Throwable failure, String log, int depth) {
+    String type = "<a '" + failure.getClass().getName().replace('.', '/') + "'";
+    String message = String.valueOf(failure.getMessage()).split("[^ -~]", 2)[0];
+    String words = failure.getMessage() == null ? "}>" : "}: " + message.substring(0, Math.min(message.length(), 200));
+    StackTraceElement[] stack = failure.getStackTrace();
+    String origin = stack.length == 0 ? "\n\n" : "'" + stack[0].getMethodName() + "' '";
+    int moment = log.length();
+    boolean wasInOrigin = false;
+    for (int at = log.indexOf(type); at >= 0; at = log.indexOf(type, at + 1)) {
+      int end = log.indexOf(" for thread ", at);
+      String entry = log.substring(at, end < 0 ? log.length() : end);
+      if (!entry.contains(words)) continue;
+      if (moment == log.length() || entry.contains(origin) && !wasInOrigin) moment = at;
+      wasInOrigin = entry.contains(origin);
+    }
+    Throwable cause = failure.getCause();
+    return cause == null || depth == 8 ? moment : Math.min(moment, momentOf(cause, log, depth + 1));
+  }
+
+  private static String moment(Throwable failure) {
+    if (MOMENTS == null || !new File(MOMENTS).exists()) return "";
+    try {
+      String log = new String(Files.readAllBytes(new File(MOMENTS).toPath()), StandardCharsets.ISO_8859_1);
+      return ",\"moment\":" + momentOf(failure, log, 0);
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
   }
 
   // A wait of Awaitility, of JUnit or of the fixture that has timed out counts as an assertion.
@@ -147,9 +217,12 @@ public final class WavetankProbe implements TestExecutionListener {
     boolean isAssertion = lacksResult(test, failure);
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < 8; cause = cause.getCause(), depth++) isAssertion |= isAssertion(cause);
-    String place = Arrays.stream(failure.getStackTrace()).filter(frame -> frame.getClassName().equals(classOf(test)))
+    String type = test.getSource().filter(ClassSource.class::isInstance).map(source -> ((ClassSource) source).getClassName())
+        .orElse(classOf(test));
+    String place = Arrays.stream(failure.getStackTrace()).filter(frame -> frame.getClassName().equals(type))
         .findFirst().map(frame -> ",\"file\":" + quoted(sourceOf(frame)) + ",\"line\":" + frame.getLineNumber()).orElse("");
-    return "\"ending\":" + quoted(isAssertion ? "assertion" : "exception") + ",\"text\":" + quoted(failure.toString()) + place;
+    return "\"ending\":" + quoted(isAssertion ? "assertion" : "exception") + ",\"text\":" + quoted(failure.toString()) + place
+        + moment(failure);
   }
 
   private static String sourceOf(StackTraceElement frame) {

@@ -4,6 +4,8 @@ from __future__ import annotations
 import gc
 import json
 import os
+import sys
+import time
 import traceback
 from collections.abc import Generator
 from typing import Any
@@ -13,18 +15,46 @@ import pytest
 # A pytest that a test starts reports nothing.
 _REPORT = os.environ.pop("WAVETANK_PROBE_REPORT", os.devnull)
 _CHOSEN = os.environ.pop("WAVETANK_PROBE_TEST", "").splitlines()
+_MOMENTS = os.environ.pop("WAVETANK_PROBE_MOMENTS", "")
 os.environ["WAVETANK_PROBED"] = "1"
 os.environ["PYTEST_PLUGINS"] = os.environ.get("PYTEST_PLUGINS", "").replace("wavetank_probe", "").strip(",")
 # These work while a test replaces the file system or the modules' functions.
 _report = os.open(_REPORT, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 _requests = os.open(os.path.join(os.path.dirname(__file__), "requests"), os.O_RDONLY | os.O_CREAT)
-_write, _fstat, _access, _dumps = os.write, os.fstat, os.access, json.dumps
+_moments = os.open(os.path.join(os.path.dirname(__file__), "moments"), os.O_RDONLY | os.O_CREAT)
+_write, _fstat, _access, _dumps, _time = os.write, os.fstat, os.access, json.dumps, time.time_ns
 # The files and shared fixtures that have sent requests, which a later test may judge. "" stands for the imports.
 _senders: set[str] = set()
+_last: list[tuple[pytest.Item, int]] = []  # The latest test, and the requests until its end.
+_repeated_items = 0  # A file that the command names twice has each of its tests twice.
 
 
 def _tell(**event: object) -> None:
     _write(_report, _dumps(event, ensure_ascii=False).encode(errors="replace") + b"\n")
+
+
+def _tell_of(item: pytest.Item, **event: object) -> None:
+    selector = [str(getattr(item, "path", None) or item.fspath), item.nodeid]
+    _tell(id=" ".join(selector), name=item.nodeid, qualifier=selector[0], selector=selector, **event)
+
+
+def _tell_of_hook(outcome: Any) -> None:
+    """An exception that leaves a hook of pytest has arisen before the first test or after the last."""
+    error = outcome.excinfo[1] if outcome.excinfo else None
+    if error is not None and not isinstance(error, pytest.exit.Exception):
+        _tell(**_failure(None, error))
+
+
+def _note_exception_in_flight(_event: str, _arguments: object) -> None:
+    """A `finally` that calls the cluster causes audit events, while its exception is the current one."""
+    error = sys.exc_info()[1]
+    if error is not None and "_wavetank_moment" not in vars(error):
+        vars(error)["_wavetank_moment"] = _fstat(_moments).st_size
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_load_initial_conftests() -> Generator[None, Any, None]:
+    _tell_of_hook((yield))
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -36,7 +66,13 @@ def pytest_cmdline_main(config: pytest.Config) -> Generator[None, Any, None]:
         config.args[:] = _CHOSEN[:1]
         options.tbstyle = "native"
         options.lf = options.stepwise = False
-    yield
+    outcome = yield
+    _tell_of_hook(outcome)
+    for item, requests in _last:  # Some run must have the requests that follow the last test.
+        if _fstat(_requests).st_size > requests:
+            _tell_of(item, ending="unfinished", requests=True)
+    if not outcome.excinfo:
+        _tell(exit_code=int(outcome.get_result() or 0))
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -46,9 +82,15 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None, A
     if _CHOSEN:
         items[:] = chosen
         gc.freeze()  # Collecting the modules at the exit would take half the time of a short test.
-    for item in items:
-        _tell(name=item.nodeid, ending="absent",
-              selector=[str(getattr(item, "path", None) or item.fspath), item.nodeid])
+
+
+def pytest_collection_finish(session: pytest.Session) -> None:
+    global _repeated_items  # noqa: PLW0603
+    _repeated_items = len(session.items) - len({(item.location[0], item.nodeid) for item in session.items})
+    for item in session.items:
+        _tell_of(item, ending="absent")
+    if _MOMENTS:
+        sys.addaudithook(_note_exception_in_flight)
 
 
 def _watch_requests(sender: str) -> Generator[None, Any, None]:
@@ -60,6 +102,8 @@ def _watch_requests(sender: str) -> Generator[None, Any, None]:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_collection() -> Generator[None, Any, None]:
+    if _fstat(_requests).st_size > 0:
+        _senders.add("")
     yield from _watch_requests("")
 
 
@@ -71,11 +115,17 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any,
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, None]:
     file = item.nodeid.partition("::")[0]
-    _tell(name=item.nodeid, ending="unfinished")
+    _tell_of(item, ending="unfinished")
     _access(b"/proc/wavetank/start/" + item.nodeid.encode(errors="replace")[:1000], os.F_OK)
     yield from _watch_requests(file)
-    _tell(name=item.nodeid, ending="unfinished",
-          requests=bool(_senders & {"", file, *getattr(item, "fixturenames", ())}))
+    _tell_of(item, ending="unfinished", requests=bool(_senders & {"", file, *getattr(item, "fixturenames", ())}))
+    _last[:] = [(item, _fstat(_requests).st_size)]
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
+    _tell_of(item, ending="unfinished", began_ns=_time())
+    yield
 
 
 def _assertion_in(error: BaseException | None, depth: int = 0) -> BaseException | None:
@@ -90,15 +140,28 @@ def _assertion_in(error: BaseException | None, depth: int = 0) -> BaseException 
     return next(filter(None, (_assertion_in(one, depth + 1) for one in inner)), None)
 
 
-def _failure(item: pytest.Item, error: BaseException) -> dict[str, object]:
+def _moment_of(error: BaseException | None, depth: int = 0) -> int:
+    """An exception that only wraps another is as old as that."""
+    now = _fstat(_moments).st_size
+    if error is None or depth > 8:
+        return now
+    return min(vars(error).get("_wavetank_moment", now), _moment_of(error.__cause__, depth + 1))
+
+
+def _failure(item: pytest.Item | None, error: BaseException) -> dict[str, object]:
+    moment = _moment_of(error)
+    if item is None and error.__cause__:  # pytest wraps what an import raises.
+        error = error.__cause__
     assertion = _assertion_in(error)
     error = assertion or error
     places = [(frame.f_code.co_filename, line) for frame, line in traceback.walk_tb(error.__traceback__)]
-    own = [place for place in places if place[0] == str(item.reportinfo()[0])]
+    own = [place for place in places if item and place[0] == str(item.reportinfo()[0])]
     file, line = (own or places or [("", 0)])[-1]
     # The test itself has looked into a result that is not there.
     lacks_result = own[-1:] == places[-1:] and type(error) in (IndexError, KeyError, AttributeError, TypeError)
-    return {"ending": "assertion" if assertion or lacks_result else "exception", "file": file, "line": line,
+    # Outside a test, SystemExit would have ended the process.
+    ending = "assertion" if assertion or lacks_result else "crash" if isinstance(error, SystemExit) else "exception"
+    return {"ending": ending, "file": file, "line": line, "moment": moment,
             "text": "".join(traceback.format_exception_only(type(error), error)).partition("\n ")[0]}
 
 
@@ -106,10 +169,20 @@ def _failure(item: pytest.Item, error: BaseException) -> dict[str, object]:
 def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
     report = (yield).get_result()
     if report.failed:
-        _tell(name=item.nodeid, **(_failure(item, call.excinfo.value) if call.excinfo else {"ending": "assertion"}))
+        _tell_of(item, **(_failure(item, call.excinfo.value) if call.excinfo else {"ending": "assertion"}))
     elif report.skipped or call.when == "call":
-        _tell(name=item.nodeid, ending="skipped" if report.skipped else "passed")
+        _tell_of(item, ending="skipped" if report.skipped else "passed")
 
 
-def pytest_sessionfinish(exitstatus: int) -> None:
-    _tell(done=exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED, pytest.ExitCode.NO_TESTS_COLLECTED))
+def pytest_exception_interact(node: object, call: pytest.CallInfo[None]) -> None:
+    if call.excinfo and not isinstance(node, pytest.Item):
+        _tell(**_failure(None, call.excinfo.value))
+
+
+def pytest_internalerror(excinfo: pytest.ExceptionInfo[BaseException]) -> None:
+    _tell(**_failure(None, excinfo.value))
+
+
+def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
+    is_done = exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED, pytest.ExitCode.NO_TESTS_COLLECTED)
+    _tell(done=is_done, count=session.testscollected - _repeated_items if is_done else None)
