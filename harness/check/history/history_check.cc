@@ -80,7 +80,8 @@ class HistoryCheck {
     check_groups();
     check_commits();
     for (const Audit::Reset& reset : audit_.resets) check_reset(reset);
-    check_deliveries(history_, audit_, writes_, removals_, committed_.logs, findings_);
+    check_deliveries(history_, audit_, writes_, removals_,
+                     audit_.follows_kop ? logs_for_pulsar() : committed_.logs, findings_);
   }
 
  private:
@@ -122,6 +123,18 @@ class HistoryCheck {
       }
     }
     return audited;
+  }
+  // With interop=kop, a subscription gets all of Kafka's records, and Pulsar's committed messages.
+  std::map<Place, Log> logs_for_pulsar() const {
+    std::map<Place, Log> logs = committed_.logs;
+    for (const auto& [place, log] : all_.logs) logs[place].insert(log.begin(), log.end());
+    for (auto& [place, log] : logs) {
+      std::erase_if(log, [this, &where = place](const auto& record) {
+        const History::Write* const write = writes_.write_at(where, record.first, record.second);
+        return write != nullptr && is_only_for_kafka(history_, audit_, *write);
+      });
+    }
+    return logs;
   }
   // The record of the write is known to have been appended.
   bool is_committed(const History::Write& write) const {
@@ -208,7 +221,7 @@ class HistoryCheck {
     if (write->fate == Fate::refused)
       findings_.add(AnomalyKind::refused_read, {read.place, write->ended, "", write->client},
                     has_read() + ", which was refused.");
-    if (write->transaction == 0 || !history_.clients[read.client].read_committed) return;
+    if (write->transaction == 0 || !respects(history_, audit_, read.client, *write)) return;
     const History::Transaction& transaction = history_.transactions[write->transaction - 1];
     if (transaction.fate == Fate::refused) {
       findings_.add(AnomalyKind::aborted_read,
@@ -231,7 +244,7 @@ class HistoryCheck {
     for (const History::Write* const write : writes_.writes_in(read.place)) {
       if (record_of(*write) != record_of(read) || writes_.fate_of(*write) != Fate::refused) continue;
       if (write->fate == Fate::refused) findings_.note_ambiguous(AnomalyKind::refused_read);
-      if (write->fate != Fate::refused && wants_committed)
+      if (write->fate != Fate::refused && respects(history_, audit_, read.client, *write))
         findings_.note_ambiguous(AnomalyKind::aborted_read);
     }
   }
@@ -478,7 +491,7 @@ void settle_by_reads(History& history, const Audit& audit) {
     if (write == nullptr || !is_tests_own(history.clients[write->client])) continue;
     if (write->transaction != 0) {
       Fate& whole = history.transactions[write->transaction - 1].fate;
-      if (whole == Fate::unknown && history.clients[read.client].read_committed) whole = Fate::done;
+      if (whole == Fate::unknown && respects(history, audit, read.client, *write)) whole = Fate::done;
       continue;
     }
     // A later copy of it may have replaced other records before a loss took it.
@@ -507,7 +520,7 @@ void settle_by_absence(History& history, const Audit& audit) {
   // The reads have settled every transaction of which a record is there, unless its value is ambiguous.
   for (const History::Read& read : history.reads) {
     const History::Write* const write = writes.write_at(read.place, read.offset, record_of(read));
-    if (write != nullptr && history.clients[read.client].read_committed)
+    if (write != nullptr && respects(history, audit, read.client, *write))
       uncommitted.erase(write->transaction);
   }
   for (const std::uint32_t number : uncommitted) history.transactions[number - 1].fate = Fate::refused;

@@ -156,6 +156,11 @@ struct Audit {
   std::vector<RegistryCall> registry_calls;
   std::vector<RegistryCall> schema_deletions;
 
+  // With interop=kop, the readers of each protocol ignore the other's transactions. Kafka's readers then do
+  // not show which Pulsar transactions have committed, so their markers do. The set has each `Write::send`.
+  bool follows_kop = false;
+  std::set<std::uint32_t> committed_by_pulsar;
+
   // Returns the offset below which a reader may have found nothing before that moment.
   std::int64_t log_start_at(const History::Place& place, History::Moment at) const;
   // Leaves what is known without the readers and the drained clients of the end.

@@ -59,7 +59,9 @@ void Removals::add_read(const History::Read& read) {
   end = std::max(end, read.offset + 1);
   if (read.client != writes_.reader_of_all() && read.client != writes_.reader_of_committed()) return;
   record.audited = std::max(record.audited, read.seen);
-  if (read.client == writes_.reader_of_committed()) record.audited_as_committed = true;
+  if (read.client != writes_.reader_of_committed()) return;
+  const Write* const write = writes_.write_at(read.place, read.offset, record_of(read));
+  if (write == nullptr || !is_only_for_kafka(history_, audit_, *write)) record.audited_as_committed = true;
 }
 
 void Removals::index_offsets(const History::Place& place, Log& log) const {

@@ -37,6 +37,22 @@ inline bool is_tests_own(const History::Client& client) {
   return client.origin == History::Origin::simulated || client.origin == History::Origin::command;
 }
 
+// Whether the reader waits for the write's transaction, and skips the record if that is aborted.
+inline bool respects(const History& history, const Audit& audit, std::uint32_t reader,
+                     const History::Write& write) {
+  const History::Client& client = history.clients[reader];
+  const bool is_foreign = client.subscription.has_value() != history.clients[write.client].publishes;
+  return client.read_committed && !(audit.follows_kop && is_foreign);
+}
+
+// Whether it is in a Pulsar transaction that has not committed, and which Kafka's readers ignore.
+inline bool is_only_for_kafka(const History& history, const Audit& audit, const History::Write& write) {
+  if (!audit.follows_kop || write.transaction == 0 || !history.clients[write.client].publishes) return false;
+  // A history file has no sends, and no markers.
+  return write.send == 0 ? history.transactions[write.transaction - 1].fate != Fate::done
+                         : !audit.committed_by_pulsar.contains(write.send);
+}
+
 // Makes it unknown whether and where the record was stored.
 inline void forget_result(History::Write& write) {
   write.fate = Fate::unknown;

@@ -9,7 +9,8 @@ namespace {
 
 // Returns the write that decides each key for Kafka's consumers, including tombstones that have expired. A
 // key is left out if that write is unknown, was deleted, or came too late for a subscription.
-std::map<std::string_view, const History::Write*> last_writes(const Audit& audit, const WriteIndex& writes,
+std::map<std::string_view, const History::Write*> last_writes(const History& history, const Audit& audit,
+                                                              const WriteIndex& writes,
                                                               const Removals& removals,
                                                               const History::Place& place, std::int64_t end) {
   const auto start = audit.log_starts.find(place);
@@ -19,12 +20,17 @@ std::map<std::string_view, const History::Write*> last_writes(const Audit& audit
     if (write == nullptr || write->is_opaque) last.clear();  // It may have any key.
     if (write == nullptr || write->is_opaque || !write->key) continue;
     if (!stored.audited_as_committed && writes.fate_of(*write) != Fate::done) continue;
+    if (is_only_for_kafka(history, audit, *write)) continue;
     last[*write->key] = write;
     if (offset >= end || (start != audit.log_starts.end() && offset < start->second)) last.erase(*write->key);
   }
   for (const History::Write* const write : writes.writes_in(place)) {
     const bool may_have_expired_unseen = write->tombstone && write->offset < 0;
-    if (write->key && may_have_expired_unseen) last.erase(*write->key);
+    // With interop=kop, a subscription may have got an aborted Kafka record before the cleaner removed it.
+    const bool may_be_only_for_pulsar = audit.follows_kop && !history.clients[write->client].publishes &&
+                                        write->transaction != 0 &&
+                                        history.transactions[write->transaction - 1].fate != Fate::done;
+    if (write->key && (may_have_expired_unseen || may_be_only_for_pulsar)) last.erase(*write->key);
   }
   return last;
 }
@@ -54,7 +60,7 @@ void check_last_values(const History& history, const Audit& audit, const WriteIn
     const History::Delivery*& last = table[*one->own_key];
     if (last == nullptr || last->id <= one->id) last = one;
   }
-  for (const auto& [key, write] : last_writes(audit, writes, removals, place, end->second)) {
+  for (const auto& [key, write] : last_writes(history, audit, writes, removals, place, end->second)) {
     const History::Delivery* const last = table[key];
     if (last == nullptr ? write->value.empty()
                         : (last->value == write->value || record_of(*last) == record_of(*write)))

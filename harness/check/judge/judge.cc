@@ -22,6 +22,7 @@
 #include "harness/core/runner/waiting_report.h"
 #include "harness/core/simulation/judge_clients.h"
 #include "harness/core/timeline/command_phrases.h"
+#include "sim/broker/border.h"
 #include "sim/clients/actor.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/replication.h"
@@ -69,6 +70,7 @@ class Judge {
         options_(options) {}
 
   Judgement run() {
+    const broker::Border::Silence silence(cluster_.border());
     const bool has_logs = options_.can_read && read_final_logs();
     if (cluster_.kernel().finding()) return std::move(judgement_);
     ending_.update_audit(witness_.audit());
@@ -551,9 +553,9 @@ std::string partition_obstacle(cluster::Cluster& cluster, const std::string& top
   if (!view->writable) return absl::StrCat("broker ", view->leader, " has not opened ", name);
   if (view->hw != view->leo)
     return absl::StrCat(name, " has the HW ", view->hw, " below its LEO ", view->leo);
-  return view->lso == view->hw || may_hang
-             ? ""
-             : absl::StrCat(name, " has the LSO ", view->lso, " below its HW ", view->hw);
+  if (view->decided == view->hw || may_hang) return "";
+  return view->lso < view->hw ? absl::StrCat(name, " has the LSO ", view->lso, " below its HW ", view->hw)
+                              : absl::StrCat(name, " has an open Pulsar transaction at ", view->decided);
 }
 
 Judgement judge(Stage& stage, const clients::History& history, check::Witness& witness,

@@ -2,6 +2,7 @@
 
 #include "harness/check/judge/replica_checks.h"
 #include "harness/check/traffic/batch_records.h"
+#include "sim/broker/border.h"
 #include "sim/broker/transactions.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/formats/records/record.h"
@@ -113,10 +114,11 @@ class LogWalk {
   }
 
   // Notes what a Pulsar marker says. Returns false for the data of a Pulsar transaction that has not
-  // committed.
+  // committed, unless Kafka's readers ignore those transactions.
   bool is_kept_by_pulsar(const formats::Entry& entry) {
     const formats::EntryHeader& header = entry.header;
     if (header.kind != formats::PayloadKind::kPulsarEntry || !header.transactional) return true;
+    if (cluster_.border().is_kop()) return true;
     bool& commits = pulsar_commits_[{header.producer_id, header.producer_epoch}];
     if (header.control) commits = broker::is_pulsar_commit(entry);
     return commits;

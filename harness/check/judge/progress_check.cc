@@ -271,7 +271,7 @@ class ProgressCheck {
     return require("transaction", bound_ns, [this, &ends] {
       std::erase_if(ends, [this](const auto& end) {
         const auto view = cluster_.partition(end.first.first, end.first.second);
-        return !view || (view->writable && view->lso >= std::min(end.second, view->leo));
+        return !view || (view->writable && view->decided >= std::min(end.second, view->leo));
       });
       return ends.empty() || !can_coordinate()
                  ? std::string()

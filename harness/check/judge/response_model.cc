@@ -155,6 +155,7 @@ class ResponseModel {
   bool is_open(const History::Write& write) const {
     if (write.transaction == 0 || write.offset < 0 || write.place != place_) return false;
     if (audit_.is_deleted_at(place_.first, write.ended)) return false;
+    if (audit_.follows_kop && history_.clients[write.client].publishes) return false;
     const History::Transaction& transaction = history_.transactions[write.transaction - 1];
     const auto marker = audit_.open_until.find({write.send, write.offset});
     return (marker != audit_.open_until.end() && marker->second > exchange_.ended) ||

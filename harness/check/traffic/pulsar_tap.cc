@@ -231,7 +231,7 @@ void PulsarTap::finish() {
   for (const std::string& topic : written) add_messages(topic);
   for (const auto& [transaction, topic, partition, sequence_id] : transactional_sends_) {
     const std::optional<cluster::PartitionView> view = simulated_.cluster().partition(topic, partition);
-    if (view && view->lso < view->hw) history_.blocked_topics.insert(topic);
+    if (view && view->decided < view->hw) history_.blocked_topics.insert(topic);
   }
 }
 

@@ -201,6 +201,20 @@ void AppendLog::add_sends(const Place& place, const formats::Entry& entry, const
   if (append.sends == 0 && is_from_pulsar(entry.header)) add_send(0).is_opaque = true;
 }
 
+std::set<std::uint32_t> AppendLog::committed_by_pulsar() const {
+  std::set<std::uint32_t> sends;
+  for (const auto& [place, appends] : appends_) {
+    std::map<TransactionKey, bool> commits;
+    for (auto append = appends.rbegin(); append != appends.rend(); ++append) {
+      if (!is_from_pulsar(append->header) || !append->header.transactional) continue;
+      bool& is_committed = commits[transaction_key(place, *append)];
+      if (append->header.control) is_committed = append->commits;
+      for (std::uint32_t i = 0; is_committed && i < append->sends; ++i) sends.insert(append->first_send + i);
+    }
+  }
+  return sends;
+}
+
 void AppendLog::note_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) {
   const auto found = appends_.find({leader.identity().topic, leader.identity().index});
   if (found == appends_.end()) return;

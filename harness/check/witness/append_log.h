@@ -60,6 +60,8 @@ class AppendLog {
 
   // Gives the reads and deliveries that lack one their send.
   void attribute(clients::History& history) const;
+  // Returns the sends in Pulsar transactions whose next marker commits.
+  std::set<std::uint32_t> committed_by_pulsar() const;
   // Reports a batch of a real idempotent producer that is in the final log twice. With `notes_plain_retries`,
   // such a batch of any other real producer becomes a note.
   void check_retries(const clients::Audit& audit, bool notes_plain_retries,

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "absl/strings/str_cat.h"
+#include "sim/broker/border.h"
 #include "sim/clients/pulsar_connection.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/share_groups.h"
@@ -43,6 +44,7 @@ Witness::Witness(cluster::Cluster& cluster, History& history)
   note_time();
   using LogKind = clients::Audit::LogKind;
   known_.log_kind = cluster.options().replicated ? LogKind::replicated : LogKind::shared;
+  known_.follows_kop = cluster.border().is_kop();
   settings_.see(controller::MetadataImage(), *cluster.image(), ++history_.last);
 }
 
@@ -80,6 +82,7 @@ clients::Audit Witness::audit() {
   restarts_.doubt_refusals();
   clients::Audit audit = known_;
   if (!history_.exchanges.empty()) note_open_transactions(audit);
+  if (audit.follows_kop) audit.committed_by_pulsar = appends_.committed_by_pulsar();
   for (const auto& [topic, count] : open_compactions_) {
     if (count > 0) audit.copies_change_until[topic] = clients::kEndOfRun;
   }

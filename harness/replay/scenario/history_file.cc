@@ -13,6 +13,7 @@
 #include "harness/core/journal/build_info.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/replay/scenario/inferred_epochs.h"
+#include "sim/broker/border.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::scenario {
@@ -66,6 +67,8 @@ class EventReader {
       end_transaction(fields, event);
     } else if (event == "topic") {
       describe(fields);
+    } else if (event == "cluster") {
+      describe_cluster(fields);
     } else if (event == "drained") {
       drained(fields);
     } else if (fields.ok()) {
@@ -368,6 +371,12 @@ class EventReader {
     epochs_.end(number, ended.fate);
   }
 
+  void describe_cluster(Fields& fields) {
+    const std::string interop = fields.text("interop");
+    if (const Status known = broker::check_interop(interop); !known.ok())
+      return fields.fail(std::string(message_of(known)));
+    out_.audit.follows_kop = interop == "kop";
+  }
   void describe(Fields& fields) {
     const std::string name = fields.text("topic");
     if (fields.flag("compacted", false)) out_.audit.compacted.insert(name);

@@ -48,6 +48,18 @@ std::string told(const std::string& event, const std::string& client, const std:
 
 }  // namespace
 
+TEST_CASE("a history file can say that its cluster follows KoP") {
+  const std::string aborted = R"({"event":"subscribe","client":"mail","topic":"t","subscription":"s"}
+{"event":"send","client":"shop","topic":"t","value":"a","transaction":"x"}
+{"event":"sent","client":"shop","topic":"t","value":"a","partition":0,"offset":0}
+{"event":"aborted","client":"shop","transaction":"x"}
+{"event":"received","client":"mail","topic":"t","value":"a","partition":0,"ledger":1,"entry":0}
+)";
+  CHECK(judged(aborted) == "aborted-read ");
+  CHECK(judged(aborted + R"({"event":"cluster","interop":"kop"})").empty());
+  CHECK(judged(R"({"event":"cluster","interop":"ksn"})") == "1: 'interop' is unified or kop, not 'ksn'.");
+}
+
 TEST_CASE("a history of real clients is judged") {
   CHECK(judged("") == "1: The history has no event.");
   CHECK(judged(sent("a", 0) + kAudit + read("a", 0)).empty());
