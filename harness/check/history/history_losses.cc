@@ -60,20 +60,17 @@ void forget_transactions(History& history, const Audit& audit, const LossEffects
     write.fate = Fate::unknown;
     write.offset = -1;
   }
+  const WriteIndex index(history, audit);
   std::erase_if(history.reads, [&](const History::Read& read) {
     return effects.may_hang(read.place) && (history.clients[read.client].name == audit.committed ||
                                             records.contains({read.place, record_of(read)}));
   });
-  // A name may have been used before, and the checker takes its last client.
-  std::size_t reader = history.clients.size();
-  while (reader > 0 && history.clients[reader - 1].name != audit.committed) --reader;
-  if (audit.committed.empty() || reader == 0) return;
+  if (index.reader_of_committed() < 0) return;
   for (std::size_t i = 0, count = history.reads.size(); i < count; ++i) {
-    if (!effects.may_hang(history.reads[i].place) ||
-        history.clients[history.reads[i].client].name != audit.all)
+    if (!effects.may_hang(history.reads[i].place) || history.reads[i].client != index.reader_of_all())
       continue;
     History::Read copy = history.reads[i];
-    copy.client = static_cast<std::uint32_t>(reader - 1);
+    copy.client = static_cast<std::uint32_t>(index.reader_of_committed());
     history.reads.push_back(std::move(copy));
   }
 }
@@ -192,9 +189,10 @@ std::vector<Omission> describe_effects(const LossEffects& effects) {
 void excuse_losses(History& history, Audit& audit) {
   const LossEffects effects = effects_of_losses(history, audit);
   std::map<std::pair<Place, std::int64_t>, std::pair<std::uint32_t, std::string>> kept;
+  // The readers of an earlier judge have had the same names.
+  const std::int64_t final_reader = WriteIndex(history, audit).reader_of_all();
   for (const History::Read& read : history.reads) {
-    if (!audit.all.empty() && history.clients[read.client].name == audit.all)
-      kept[{read.place, read.offset}] = {read.send, read.value};
+    if (read.client == final_reader) kept[{read.place, read.offset}] = {read.send, read.value};
   }
   // The record that has taken a lost offset may have the same value, as tombstones do.
   std::map<std::pair<Place, RecordId>, int> sends;

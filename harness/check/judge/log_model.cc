@@ -1,5 +1,6 @@
 #include "harness/check/judge/log_model.h"
 
+#include "harness/check/history/history_writes.h"
 #include "harness/check/judge/replica_checks.h"
 #include "harness/check/traffic/batch_records.h"
 #include "sim/broker/border.h"
@@ -178,6 +179,7 @@ void check_writes(StoredLogs& logs, const History& history, clients::Findings& f
 
 void check_reads(StoredLogs& logs, const History& history, const clients::Audit& audit,
                  clients::Findings& findings) {
+  const clients::WriteIndex index(history, audit);
   for (const History::Read& read : history.reads) {
     ModelledLog* const log = log_with(logs, read.place, read.offset);
     if (log == nullptr) continue;
@@ -189,8 +191,8 @@ void check_reads(StoredLogs& logs, const History& history, const clients::Audit&
                        (stored == nullptr ? "stored there" : "committed"));
       continue;
     }
-    stored->read_with_all |= client.name == audit.all;
-    stored->read_with_committed |= client.name == audit.committed;
+    stored->read_with_all |= read.client == index.reader_of_all();
+    stored->read_with_committed |= read.client == index.reader_of_committed();
   }
 }
 

@@ -238,6 +238,22 @@ TEST_CASE("a response is judged by what held when it was given") {
                 replace(R"("offset":3)", R"("offset":4)"), "step { abort_transaction { client: 'x' } }");
 }
 
+TEST_CASE("the readers of an earlier judge are not taken for those of the last one") {
+  const Played played = play_changed("cluster { log_kind: 'replicated' }" + std::string(R"(
+    step { create_topic { name: "t" partitions: 1 configs { key: "flush.messages" value: "1" } } }
+    step { write_records { topic: "t" record { value: "a" } record { value: "b" } } }
+    step { add_client { name: "x" kafka_producer { transactional_id: "x" } } }
+    step { begin_transaction { client: "x" } }
+    step { send { client: "x" topic: "t" value: "c" } }
+    step { power_off { broker: 1 } }
+    step { power_off { broker: 2 } }
+    step { power_off { broker: 3 } }
+    step { judge {} })"),
+                                     nullptr);
+  CHECK(played.check.empty());
+  CHECK(played.gaps.contains(Gap::undecided_transactions));
+}
+
 TEST_CASE("a share group's repeated delivery counts without a second acknowledgement") {
   const std::string steps = kThreeRecords + R"(
     step { add_client { name: "c" kafka_share_consumer { group: "g" topics: "t" } } }
