@@ -135,7 +135,18 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
       plan.classes_.size() + (plan.by_kind_.empty() ? 0 : settings.random_lists) + plan.outages_.size();
   if (settings.time_ns > 0 && settings.only.empty() && !plan.by_kind_.empty())
     plan.size_ += plan.is_repeatable_ ? kMaxFurtherRuns * plan.shards_ : plan.others_.size();
+  const auto is_of_call = [](const Trial& trial) { return trial.has(faults::Subject::call); };
+  const auto is_of_cluster = [](const Trial& trial) { return trial.has(faults::Subject::cluster); };
+  if (settings.time_ns > 0 && std::ranges::all_of(plan.outages_, is_of_call))
+    plan.outage_turn_ =
+        static_cast<std::size_t>(std::ranges::find_if(plan.classes_, is_of_cluster) - plan.classes_.begin());
   return plan;
+}
+
+std::size_t Plan::number_at(std::size_t turn) const {
+  if (turn < outage_turn_ || turn >= required_) return turn;
+  const std::size_t later = turn - outage_turn_;
+  return later < outages_.size() ? first_outage() + later : turn - outages_.size();
 }
 
 const Trial* Plan::fixed_trial(std::size_t number) const {

@@ -23,6 +23,9 @@ class Plan {
   bool is_random_list(std::size_t number) const {
     return number >= classes_.size() && number < first_outage();
   }
+  // Returns the number of the trial that is started after so many others. Under a time limit, the outages of
+  // calls go before the cluster's points, among which the time may end in a pass.
+  std::size_t number_at(std::size_t turn) const;
   // It is false for a number that another shard has, or that the settings leave out.
   bool has(std::size_t number) const;
   Trial at(std::size_t number) const;
@@ -44,6 +47,7 @@ class Plan {
   std::vector<std::vector<std::size_t>> by_kind_;
   bool is_chosen_ = false;
   std::size_t first_sibling_ = SIZE_MAX;
+  std::size_t outage_turn_ = SIZE_MAX;
   std::size_t required_ = 0;
   std::size_t size_ = 0;
   std::uint64_t seed_ = 0;

@@ -76,8 +76,9 @@ std::optional<Job> Sweep::next() {
     return job;
   }
   for (; !stopped_ && next_ < plan_.size(); ++next_) {
-    if (!plan_.has(next_)) continue;
-    Job job{.trial = plan_.at(next_), .number = next_, .patient = deadline_ == Deadline::present};
+    const std::size_t number = plan_.number_at(next_);
+    if (!plan_.has(number)) continue;
+    Job job{.trial = plan_.at(number), .number = number, .patient = deadline_ == Deadline::present};
     // A service that exits at the first fault leaves nothing to deploy, which the pair with SIGTERM shows.
     const std::string stop = plan_.is_chosen() ? "" : name_with_sigterm(job.trial);
     if (running_.contains(stop)) return std::nullopt;
@@ -85,10 +86,10 @@ std::optional<Job> Sweep::next() {
       return one.fault == stop && one.verdict.kind == VerdictKind::missed;
     };
     if (!stop.empty() && std::ranges::any_of(outcomes_, has_missed)) {
-      required_ -= untried_.erase(next_);
+      required_ -= untried_.erase(number);
       continue;
     }
-    const bool is_sibling = next_ >= plan_.first_sibling();
+    const bool is_sibling = number >= plan_.first_sibling();
     if (is_sibling && !running_.empty()) return std::nullopt;
     // A pair says nothing new when one of its faults fails alone, so it waits for their outcomes.
     if (!plan_.is_chosen() && is_pair_with_one_of(job.trial, running_)) return std::nullopt;
@@ -97,7 +98,7 @@ std::optional<Job> Sweep::next() {
       ++next_;
       return job;
     }
-    required_ -= untried_.erase(next_);
+    required_ -= untried_.erase(number);
   }
   if (stopped_ || added_.empty()) return std::nullopt;
   Job job{.trial = std::move(added_.front()), .number = next_++};

@@ -183,6 +183,24 @@ TEST_CASE("The outages come after the random lists, and a search that lacks only
   CHECK((results_text(summary).find("such as 'long #1'") != std::string::npos) == (runs == 4));
 }
 
+TEST_CASE("Under a time limit the outages of calls go before the cluster's points, and keep their numbers") {
+  Stub stub({"a"}, true);
+  stub.state.catalogue.listed.push_back(
+      {.kind = Kind::point, .stem = "inner", .point = "append.head.committed", .action = "crash"});
+  stub.state.catalogue.outages.push_back(
+      {.faults = {{.kind = Kind::lost_requests, .stem = "outage"}}, .is_in_outage_stage = true});
+  const bool has_limit = GENERATE(false, true);
+  stub.settings.time_ns = has_limit ? kMinute_ns : 0;
+  std::vector<std::size_t> numbers;
+  stub.verdict = [&](const Job& job) {
+    numbers.push_back(job.number);
+    if (numbers.size() == 3) stub.settings.began -= std::chrono::minutes(1);
+    return Outcome();
+  };
+  CHECK(passes(stub.search()));
+  CHECK(numbers == (has_limit ? std::vector<std::size_t>{0, 2, 1} : std::vector<std::size_t>{0, 1, 2}));
+}
+
 TEST_CASE("A failure is announced once, and in real time counts when the time ends before its repeats") {
   const Stub stub({"a", "b"}, false);
   const Plan plan = Plan::make(stub.state.catalogue, {}).value();
