@@ -96,8 +96,7 @@ class ClientCalls {
     const std::string wanted = std::exchange(client_.name_, {});
     ClientSettings settings = client_settings(arguments...);
     const std::string& kind = settings.kind;
-    client_.longest_timeout_ = settings.longest_timeout;
-    if (client_.run_ != nullptr) client_.run_->note_timeout(settings.longest_timeout);
+    cluster()->longest_timeout = std::max(cluster()->longest_timeout.load(), settings.longest_timeout);
     const std::string name = client_.run_ != nullptr ? client_.run_->name_client(wanted)
                                                      : absl::StrCat(kind.substr(kind.rfind('_') + 1), " ",
                                                                     ++cluster()->client_count);
@@ -154,8 +153,8 @@ class ClientCalls {
     json::object fields;
     fields["partial"] = true;
     // A poll must outlast the session of a member that has died.
-    if (2 * client_.longest_timeout_ > kUsualWait)
-      fields["wait_ms"] = 2 * client_.longest_timeout_ / std::chrono::milliseconds(1);
+    if (const Duration wait = 2 * cluster()->longest_timeout.load(); wait > kUsualWait)
+      fields["wait_ms"] = wait / std::chrono::milliseconds(1);
     const std::optional<json::object> answer = call(which, "poll", std::move(fields));
     if (!answer) return std::nullopt;
     std::vector<Record> records;
@@ -183,7 +182,7 @@ class ClientCalls {
   }
 
   std::optional<json::object> call_cluster(const json::object& request) {
-    const std::string response = cluster()->execute_for_client(request, client_.longest_timeout_);
+    const std::string response = cluster()->execute_for_client(request);
     namespace fields = wt::harness::json_access;
     const std::string code =
         fields::text_at(fields::member(wt::cluster::parse_answer(response), "error"), "code");

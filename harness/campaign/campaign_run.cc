@@ -48,6 +48,7 @@ RunImpl::RunImpl(const Options& options, TimePoint date, search::Script script, 
       began_(cluster_.now()),
       last_call_(began_) {
   detail::ClusterImpl::of(cluster_).is_campaign_run = true;
+  detail::ClusterImpl::of(cluster_).session().share_printed_warnings(shared_.printed_warnings);
   if (options.recording.where != Recording::Where::off)
     taps_.emplace(detail::ClusterImpl::of(cluster_).session().simulated(), has_faults() ? SIZE_MAX : 0);
 }
@@ -192,7 +193,7 @@ void RunImpl::judge_broker() {
   if (detail::ClusterImpl::of(cluster_).has_given_empty_address && !has_connections_)
     played_.remarks.notes.emplace(kNoAddressNote);
   if (played_.failure.empty() && played_.remarks.cut == wt::harness::process::Cut::none)
-    judge_->judge(played_, longest_timeout_.count());
+    judge_->judge(played_, detail::ClusterImpl::of(cluster_).longest_timeout.load().count());
   judge_.reset();
 }
 
@@ -250,7 +251,8 @@ void RunImpl::heal() {
   });
   for (const int broker : drops_requests ? cluster_.brokers() : std::vector<int>())
     cluster_.execute(json::serialize(json::object{{"do", "close_port"}, {"broker", broker}}));
-  const TimePoint limit = cluster_.now() + kPatience;
+  const TimePoint limit =
+      cluster_.now() + kPatience + detail::ClusterImpl::of(cluster_).longest_timeout.load();
   for (;;) {
     bring_back();
     const std::string obstacle = find_obstacle();
@@ -339,8 +341,8 @@ void RunImpl::limit_calls() {
 
 std::optional<json::object> RunImpl::call(const json::object& request, std::string* error_name) {
   limit_calls();
-  json::object answer = wt::cluster::parse_answer(
-      detail::ClusterImpl::of(cluster_).execute_for_client(request, longest_timeout_));
+  json::object answer =
+      wt::cluster::parse_answer(detail::ClusterImpl::of(cluster_).execute_for_client(request));
   const json::value* error = answer.if_contains("error");
   if (error == nullptr) return answer;
   const std::string code = text_of(error->at("code"));

@@ -123,7 +123,6 @@ class RunImpl final : private search::OutageHost {
   // Returns the name, which is numbered if `wanted` is empty or has been used.
   std::string name_client(const std::string& wanted);
   // Calls and the judge then wait longer.
-  void note_timeout(Duration timeout) { longest_timeout_ = std::max(longest_timeout_, timeout); }
   void note_expectation(const std::string& check);
   void remove_client(const std::string& name) noexcept;
   // The answer, or nothing and the error when a client was refused or gave up.
@@ -163,7 +162,6 @@ class RunImpl final : private search::OutageHost {
   std::optional<calls::CallWatch> call_watch_;                     // from the first call on
   std::array<std::uint64_t, calls::kCalls.size()> call_counts_{};  // until the run is healed
   std::set<std::string> expectations_;
-  Duration longest_timeout_{0};
   bool has_connections_ = false;  // A process or wavetank::rdkafka has connected.
   std::optional<wt::harness::traffic::Taps> taps_;
   const wt::TimeNs epoch_ns_;

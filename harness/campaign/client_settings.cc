@@ -56,11 +56,16 @@ void set_transaction_timeout(ClientSettings& settings, const Options& options, b
 
 }  // namespace
 
-ClientSettings client_settings(const ProducerOptions& options) {
+ClientSettings client_settings(ProducerOptions options) {
+  // Kafka's producer also raises the default, and refuses a value that the user has set.
+  if (options.delivery_timeout == ProducerOptions().delivery_timeout)
+    options.delivery_timeout = std::max(options.delivery_timeout, options.request_timeout);
   const bool is_transactional = !options.transactional_id.empty();
   ClientSettings settings{
       is_transactional ? calls::Call::new_transactional_producer : calls::Call::new_producer,
       "kafka_producer"};
+  if (options.delivery_timeout < options.request_timeout)
+    throw Error(ErrorCode::invalid_argument, "A delivery_timeout must not be less than the request_timeout.");
   set_timeout(settings, "delivery_timeout", options, &ProducerOptions::delivery_timeout);
   set_timeout(settings, "request_timeout", options, &ProducerOptions::request_timeout);
   const bool waits_for_all = options.acks == ProducerOptions::Acks::all;

@@ -20,7 +20,7 @@ struct ClientSettings {
 };
 
 // These throw Error for a timeout that no client can have.
-ClientSettings client_settings(const ProducerOptions& options);
+ClientSettings client_settings(ProducerOptions options);
 ClientSettings client_settings(const std::string& group, const std::vector<std::string>& topics,
                                const ConsumerOptions& options);
 ClientSettings client_settings(const std::string& group, const std::vector<std::string>& topics,

@@ -198,7 +198,7 @@ void RunPort::on_outputs(std::vector<wt::harness::Output>& outputs) {
 
 // --- faults and failures ---
 
-// Every run has a new cluster that would print the warning again, so only the runs without faults raise it.
+// A fault may cause what the warning blames on the program, so only the runs without faults raise it.
 bool RunPort::warn(const std::string& name, const std::string& message) {
   if (run_.has_faults() && !kernel_.warnings().strict()) return true;
   return wt::warn_or_refuse(kernel_, name, message).ok();

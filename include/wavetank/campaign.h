@@ -121,7 +121,6 @@ class WAVETANK_API SimulatedClient {
   std::string name_;
   std::string error_;
   mutable bool has_unchecked_poll_ = false;
-  Duration longest_timeout_{0};  // of those that its options have raised above their defaults
 };
 
 struct ProducerOptions {
@@ -362,7 +361,7 @@ struct WAVETANK_API Campaign {
   // The campaign and its copies keep the snapshots of their processes here. Leave it alone.
   mutable std::shared_ptr<SharedProcesses> processes{};
   // run() starts no run after this real time, and uses what is left of it for other occurrences, other seeds
-  // and random lists. It fails as "inconclusive" if more than the cluster's points was left untried.
+  // and random lists. It fails as "inconclusive" if more than outages and the cluster's points was left.
   Duration time{0};
   int jobs = 1;  // With more, run() plays in forked copies of this process, which must have no other thread.
   // run() leaves out the faults whose names begin with these words, such as "zombie" or "cluster:".

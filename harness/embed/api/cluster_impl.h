@@ -50,7 +50,7 @@ class ClusterImpl {
   json::object ask(const json::object& question);
   json::object ask(const char* what);
   // Returns the response to a simulated client's command, for which a frozen clock advances if it must.
-  std::string execute_for_client(const json::object& request, Duration longest_timeout);
+  std::string execute_for_client(const json::object& request);
   // For what has no JSON: throws from inside a predicate, and after a finding unless `looking`.
   void check_callable(bool looking);
   void await_leaders(const std::string& topic);
@@ -71,6 +71,8 @@ class ClusterImpl {
   std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;
   std::atomic<int> client_count = 0;
+  // The longest one that the options of a simulated client have raised. Any client may have to outwait it.
+  std::atomic<Duration> longest_timeout = Duration(0);
 
  private:
   Options options_;

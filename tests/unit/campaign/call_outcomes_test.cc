@@ -263,7 +263,8 @@ TEST_CASE("A commit that aborts a spoilt Pulsar transaction has failed without i
 
 TEST_CASE("The effect of a call is unknown if its broker has died over it") {
   const auto program = [](sim::Run& run) {
-    sim::Producer shop(run, {.delivery_timeout = std::chrono::milliseconds(300)});
+    const std::chrono::milliseconds timeout(300);
+    sim::Producer shop(run, {.request_timeout = timeout, .delivery_timeout = timeout});
     shop.send("orders", "first");
     run.cluster().on("append.head.committed").once().pause();
     run.expect(!shop.send("orders", "second"), "fails");

@@ -81,12 +81,19 @@ TEST_CASE("A transaction stays open for its timeout, which the judge outwaits") 
   });
 }
 
+TEST_CASE("heal() outwaits the timeout of an abandoned transaction") {
+  check_passes([](sim::Run& run) {
+    sim::Producer shop(run, {.transactional_id = "shop", .transaction_timeout = minutes(6)});
+    run.expect(shop.begin() && shop.send("orders", "left open"), "sent");
+    run.heal();
+  });
+}
+
 TEST_CASE("A dead member keeps its partitions for its session timeout, which a poll outwaits") {
   check_passes([](sim::Run& run) {
     run.cluster().write("orders", {{"tea"}});
-    const sim::ConsumerOptions options{.session_timeout = seconds(45)};
-    sim::Consumer(run, "billing", {"orders"}, options).poll();
-    sim::Consumer successor(run, "billing", {"orders"}, options);
+    sim::Consumer(run, "billing", {"orders"}, {.session_timeout = seconds(45)}).poll();
+    sim::Consumer successor(run, "billing", {"orders"});
     std::size_t count = 0;
     const std::int64_t took_s = seconds_of(run.cluster(), [&] { count = successor.poll().size(); });
     run.expect(count == 1 && took_s >= 44 && took_s <= 46, "session", std::to_string(took_s));
@@ -131,7 +138,7 @@ TEST_CASE("A frozen clock advances for a long timeout") {
   options.clock = wavetank::Clock::frozen;
   options.topics["orders"] = {};
   wavetank::Cluster cluster(options);
-  sim::Producer shop(cluster, {.request_timeout = seconds(70), .delivery_timeout = seconds(1)});
+  sim::Producer shop(cluster, {.request_timeout = seconds(70)});
   cluster.on("kafka.request.received").api("Produce").drop_request();
   CHECK(seconds_of(cluster, [&] { shop.send("orders", "tea"); }) / 10 == 7);
   CHECK(shop.error() == "REQUEST_TIMED_OUT");
@@ -147,6 +154,8 @@ TEST_CASE("A timeout that cannot have its effect is refused") {
                const sim::PulsarProducer shop(run, "orders", {.send_timeout = minutes(61)});
              }),
              Catch::Contains("send_timeout must be between"));
+  CHECK_THAT(refusal([](sim::Run& run) { const sim::Producer shop(run, {.delivery_timeout = seconds(1)}); }),
+             Catch::Contains("less than the request_timeout"));
   CHECK_THAT(
       refusal([](sim::Run& run) { const sim::Producer shop(run, {.transaction_timeout = milliseconds(5)}); }),
       Catch::Contains("Only a transactional producer"));
