@@ -12,6 +12,11 @@ namespace {
 
 using EqualSends = std::vector<const History::Write*>;
 
+// Pulsar responds to a duplicate with -1 as the ledger and the entry, which is below the id of no receipt.
+bool has_receipt_of_duplicate(const History::Write& write) {
+  return write.id.first < History::Write().id.first;
+}
+
 // Returns one of the sends for each position, and all those without one. A response without a `send` may
 // repeat another one.
 EqualSends distinct_sends(const EqualSends& all, Findings& findings) {
@@ -19,7 +24,7 @@ EqualSends distinct_sends(const EqualSends& all, Findings& findings) {
   EqualSends distinct;
   for (const History::Write* const write : all) {
     if (write->offset < 0 && write->id.first < 0) {
-      if (write->begun != 0) distinct.push_back(write);
+      if (write->begun != 0 && !has_receipt_of_duplicate(*write)) distinct.push_back(write);
       continue;
     }
     const auto [known, is_new] = positions.try_emplace({write->offset, write->id}, write);
@@ -31,6 +36,7 @@ EqualSends distinct_sends(const EqualSends& all, Findings& findings) {
                               write->offset < 0 ? write->id.first : write->offset, " of ", write->place.first,
                               "-", write->place.second, "."));
   }
+  if (distinct.empty() && has_receipt_of_duplicate(*all.front())) distinct.push_back(all.front());
   return distinct;
 }
 
@@ -58,9 +64,11 @@ std::vector<RecordId> find_undelivered_sends(const Audit& audit, const WriteInde
   const std::vector<const History::Write*> owed = sends_owed_by(audit, writes, removals, name, place);
   if (owed.empty()) return {};
   std::set<History::MessageId> ids;
+  std::set<RecordId> delivered;
   std::map<RecordId, std::int64_t> spare;
   for (const History::Delivery* const one : got) {
     const History::Write* const told = writes.write_of(*one);
+    delivered.insert(record_of(*one));
     if (ids.insert(one->id).second && (told == nullptr || told->id != one->id)) ++spare[record_of(*one)];
   }
   std::vector<RecordId> missing;
@@ -69,6 +77,7 @@ std::vector<RecordId> find_undelivered_sends(const Audit& audit, const WriteInde
     const RecordId record = record_of(*write);
     if (write->offset >= 0 && !offsets.insert(write->offset).second) continue;
     if (write->id.first >= 0 && ids.contains(write->id)) continue;
+    if (has_receipt_of_duplicate(*write) && delivered.contains(record)) continue;
     const bool needs_its_id = write->id.first >= 0 && writes.only_write(place, record) == nullptr;
     if (needs_its_id || --spare[record] < 0) missing.push_back(record);
   }

@@ -56,6 +56,7 @@ struct Doubt {
 
 inline constexpr Doubt kFormerLeader{"a broker that had been replaced may have responded",
                                      Gap::former_leader};
+inline constexpr Doubt kUnansweredDeletion{"a request to delete the group's offsets may have had its effect"};
 
 // Something that was not judged or was excused, with a sentence about it.
 using Omission = std::pair<Gap, std::string>;

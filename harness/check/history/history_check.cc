@@ -430,14 +430,16 @@ class HistoryCheck {
         const bool may_be_set_back = late <= commit->offset;
         if (commit->fate == Fate::unknown || commit->comes_late) late = std::min(late, commit->offset);
         if (commit->fate != Fate::done || furthest == nullptr || commit->offset >= furthest->offset) continue;
-        if (may_be_set_back ||
-            audit_.offset_deletion_after(where.first, where.second, furthest->begun) < commit->begun)
-          continue;
+        const auto is_deleted = [&](bool surely) {
+          return audit_.offset_deletion_after(where.first, where.second, furthest->begun, surely) <
+                 commit->begun;
+        };
+        if (may_be_set_back || is_deleted(true)) continue;
         findings_.add(AnomalyKind::rewound, {where.second, commit->ended, where.first},
                       name(commit->client) + " has set the group '" + where.first + "' back to offset " +
                           std::to_string(commit->offset) + " of " + text_of(where.second) + " after " +
-                          name(furthest->client) + " had committed " + std::to_string(furthest->offset) +
-                          ".");
+                          name(furthest->client) + " had committed " + std::to_string(furthest->offset) + ".",
+                      Doubt().or_if(is_deleted(false), kUnansweredDeletion));
       }
     }
   }
@@ -579,13 +581,14 @@ bool Audit::may_be_compacted_at(const std::string& topic, Moment at) const {
   return compacted.contains(topic) && (cleaner == cleaners.end() || cleaner->second.idle_until < at);
 }
 
-Moment Audit::offset_deletion_after(const std::string& group, const Place& place, Moment begun) const {
+Moment Audit::offset_deletion_after(const std::string& group, const Place& place, Moment begun,
+                                    bool must_be_sure) const {
   Moment first = kEndOfRun;
   for (const Place& named : {place, Place()}) {
     const auto known = offset_deletions.find({group, named});
     if (known == offset_deletions.end()) continue;
     for (const OffsetDeletion& one : known->second) {
-      if (begun < one.spares_from) first = std::min(first, one.at);
+      if (begun < one.spares_from && !(must_be_sure && one.is_in_doubt)) first = std::min(first, one.at);
     }
   }
   return first;

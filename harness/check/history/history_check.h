@@ -81,6 +81,7 @@ struct Audit {
     History::Moment at = 0;
     History::Moment spares_from = kEndOfRun;  // It cannot take a commit that began at this moment or later.
     bool is_expiry = false;
+    bool is_in_doubt = false;  // No response has said whether the request was carried out.
   };
   // An empty topic stands for the whole group.
   std::map<std::pair<std::string, History::Place>, std::vector<OffsetDeletion>> offset_deletions;
@@ -169,7 +170,7 @@ struct Audit {
   bool may_be_compacted_at(const std::string& topic, History::Moment at) const;
   // Returns the first moment at which something may have taken a commit that began at `begun`, or kEndOfRun.
   History::Moment offset_deletion_after(const std::string& group, const History::Place& place,
-                                        History::Moment begun) const;
+                                        History::Moment begun, bool must_be_sure = false) const;
   History::Moment start_of(std::uint32_t client) const {
     return client < client_starts.size() ? client_starts[client] : 0;
   }

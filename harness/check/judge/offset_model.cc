@@ -88,10 +88,13 @@ class OffsetModel {
     const auto explains = [&](const History::OffsetWrite* write) { return may_have_set(*write, read); };
     if (read.offset >= 0 && std::ranges::none_of(one.writes, explains))
       return complain(", which no commit and no committed transaction has set.", of_reset);
-    if (const History::Commit* const newer = find_newer(one, read))
+    const History::Commit* const surely_newer = find_newer(one, read, false);
+    if (const History::Commit* const newer =
+            surely_newer != nullptr ? surely_newer : find_newer(one, read, true))
       complain(absl::StrCat(" after '", history_.clients[newer->client].name, "' has committed ",
                             newer->offset, "."),
-               of_reset.or_if(!read.is_fresh, clients::kFormerLeader));
+               of_reset.or_if(!read.is_fresh, clients::kFormerLeader)
+                   .or_if(surely_newer == nullptr, clients::kUnansweredDeletion));
   }
   bool may_be_log_start(const History::OffsetRead& read) const {
     return read.offset <= audit_.log_start_at(read.place, read.ended);
@@ -114,7 +117,8 @@ class OffsetModel {
   }
 
   // Returns a commit that had replaced the offset before the read began, or null.
-  const History::Commit* find_newer(const OffsetRegister& one, const History::OffsetRead& read) const {
+  const History::Commit* find_newer(const OffsetRegister& one, const History::OffsetRead& read,
+                                    bool needs_sure_deletion) const {
     History::Moment written = 0;
     for (const History::OffsetWrite* const write : one.writes) {
       if (!may_have_set(*write, read)) continue;
@@ -124,8 +128,8 @@ class OffsetModel {
     for (const History::OffsetWrite* const write : one.writes) {
       const History::Moment confirmed = confirmation_of(*write);
       if (confirmed == 0 || confirmed > read.begun || write->commit.begun <= written) continue;
-      if (read.offset >= 0 ||
-          audit_.offset_deletion_after(read.group, read.place, write->commit.begun) > read.ended)
+      if (read.offset >= 0 || audit_.offset_deletion_after(read.group, read.place, write->commit.begun,
+                                                           needs_sure_deletion) > read.ended)
         return &write->commit;
     }
     return nullptr;

@@ -42,9 +42,11 @@ void OffsetWatch::see_deletion(const kafka::RequestContext& request, const std::
                                const History::Place& place) {
   auto& all = audit_.offset_deletions[{group, place}];
   const std::size_t index = all.size();
-  all.push_back({++history_.last});
+  all.push_back({.at = ++history_.last, .is_in_doubt = true});
+  // Even a deletion that has failed is in the coordinator's log before any later commit, or not at all.
   requests_.follow(request, group, place, [this, &all, index](Fate fate) {
-    if (fate != Fate::unknown) all[index].spares_from = fate == Fate::refused ? 0 : ++history_.last;
+    all[index].spares_from = fate == Fate::refused ? 0 : ++history_.last;
+    all[index].is_in_doubt = fate == Fate::unknown;
   });
 }
 

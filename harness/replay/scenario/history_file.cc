@@ -164,7 +164,8 @@ class EventReader {
   // The deliveries of one value whose acknowledgements are not known yet.
   struct OpenDeliveries {
     std::map<std::pair<std::int32_t, History::MessageId>, std::size_t> latest;
-    std::size_t acknowledgements = 0;  // These have named no id.
+    std::size_t acknowledgements = 0;                           // These have named no id.
+    std::set<std::pair<std::int32_t, History::MessageId>> ids;  // The acknowledged ones are included.
   };
   static Sending sending(std::uint32_t who, Fields& fields) {
     std::string topic = fields.text("topic");
@@ -327,6 +328,7 @@ class EventReader {
     if (fields.has("key")) got.key = fields.text("key");
     got.by_owner = true;  // a client cannot know better
     received_[what].latest[{got.place.second, got.id}] = out_.history.deliveries.size();
+    received_[what].ids.emplace(got.place.second, got.id);
     out_.history.deliveries.push_back(std::move(got));
   }
   // Without an id, equal values count as acknowledged once all of them are.
@@ -337,14 +339,19 @@ class EventReader {
     OpenDeliveries& open = found->second;
     if (fields.has("entry")) {
       const std::int32_t number = partition(fields);
-      const auto named = open.latest.extract({number, message_id(fields)});
+      const History::MessageId id = message_id(fields);
+      if (!open.ids.contains({number, id}))
+        return fields.fail(
+            "This client has not received that value with this partition, ledger, entry and batch_index.");
+      const auto named = open.latest.extract({number, id});
       if (!named.empty()) out_.history.deliveries[named.mapped()].confirmed = line_;
     } else if (!open.latest.empty()) {
       ++open.acknowledgements;
     }
     if (open.acknowledgements < open.latest.size()) return;
     for (const auto& [id, index] : open.latest) out_.history.deliveries[index].confirmed = line_;
-    open = {};
+    open.latest.clear();
+    open.acknowledgements = 0;
   }
 
   // Its place + 1.

@@ -66,6 +66,24 @@ TEST_CASE("each of several equal sends needs a position and a record of its own"
   CHECK(verdict_of(published + event("read", "all", offset(1))) == "inconsistent?");
 }
 
+TEST_CASE("a send that Pulsar has taken for a duplicate needs no message of its own") {
+  const std::string duplicate = sent(R"(,"partition":0,"ledger":-1,"entry":-1)");
+  const std::string received = kSubscribes + event("received", "c", entry(0));
+  CHECK(verdict_of(sent(entry(0)) + duplicate + received + kIsDrained).empty());
+  CHECK(verdict_of(duplicate + duplicate + kSubscribes + kIsDrained) == "undelivered");
+  CHECK(verdict_of(sent(entry(0)) + duplicate + sent(entry(1)) + received + kIsDrained) == "undelivered");
+  CHECK_THAT(verdict_of(kClients + sent(entry(0)) + duplicate + event("read", "all", offset(0))),
+             !Catch::Contains("lost"));
+}
+
+TEST_CASE("an acknowledgement must name a message that its client has received") {
+  const std::string received = sent(entry(0)) + kSubscribes + event("received", "c", entry(0));
+  const std::string right = event("acknowledged", "c", entry(0));
+  CHECK(verdict_of(received + right + right).empty());
+  std::istringstream wrong(received + event("acknowledged", "c", entry(7)));
+  CHECK_THAT(std::string(message_of(read_history(wrong).status())), Catch::Contains("has not received"));
+}
+
 TEST_CASE("equal sends that are in flight together take their responses in turn") {
   const std::string sends = kClients + event("send", "p") + event("send", "p", "", "2") + event("send", "p");
   const auto responses = [](int first, int other, int last) {

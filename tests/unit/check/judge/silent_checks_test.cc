@@ -180,7 +180,16 @@ TEST_CASE("only a deletion that can have met a commit explains its loss") {
   // The error hides that the coordinator has deleted the group.
   const std::string forged = R"(step { add_rule { point: "kafka.request.received" api: "DeleteGroups"
                                                   action: "answer_after" error: "NON_EMPTY_GROUP" } })";
-  CHECK(words_of(play_changed(kThreeRecords + kCommitsAndLeaves + forged + kDeletesGroup, nullptr)).empty());
+  const Played hidden = play_changed(kThreeRecords + kCommitsAndLeaves + forged + kDeletesGroup, nullptr);
+  CHECK(hidden.check.empty());
+  CHECK_THAT(words_of(hidden), Catch::Contains("a request to delete the group's offsets"));
+}
+
+TEST_CASE("a deletion that has reached the wrong broker excuses no later loss of an offset") {
+  const std::string deletes = absl::StrCat(
+      "step { request { client: 'ops' api: 'DeleteGroups' version: 2 broker: ", GENERATE(1, 2, 3),
+      R"( body: '{"groupsNames":["g"]}' } })");
+  require_found("history.offset", kThreeRecords + deletes + kCommitsAndLeaves, lose_offset);
 }
 
 TEST_CASE("a refused raw commit excuses no wrong offset") {
