@@ -4,7 +4,16 @@ import urllib.request
 
 import confluent_kafka as kafka
 import pulsar
-from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
+from confluent_kafka.admin import (
+    AclBinding,
+    AclOperation,
+    AclPermissionType,
+    AdminClient,
+    NewPartitions,
+    NewTopic,
+    ResourcePatternType,
+    ResourceType,
+)
 from program import DIRECT, PATIENCE_S, http
 from real_clients import NAMESPACE, REQUIRED, TOPICS, ClientTest, upload
 
@@ -115,6 +124,12 @@ class PulsarRules(RuleTest):
         self.admin("POST", TOPICS + "t/maxMessageSize", 500)
         self.assertEqual(too_large, self.write("t", "x" * 600))
 
+    def test_pulsars_default_size_counts_only_beside_pulsar_clients(self):
+        self.serve("--topic", "t", "--set", "message.max.bytes=9000000")
+        self.assertEqual(set(), self.write("t", "x" * 6_000_000, config=LARGE))
+        self.subscribe("t")
+        self.assert_warns("maxMessageSize", lambda: self.write("t", "x" * 6_000_000, config=LARGE))
+
     def test_kop_serves_a_first_partition_by_its_name(self):
         self.serve("--interop", "kop", "--topic", "t:3", "--set", "group.initial.rebalance.delay.ms=0")
         for name in ("persistent://public/default/t-partition-0", "t-partition-0"):
@@ -124,6 +139,9 @@ class PulsarRules(RuleTest):
                 record = consumer.poll(PATIENCE_S)
                 self.assertEqual((name, b"tea"), (record.topic(), record.value()))
         self.assertEqual([18, 0, 0], [self.control(f"topics/t/partitions/{n}")["hw"] for n in range(3)])
+        producer = self.producer()
+        self.assertEqual(1, len(producer.list_topics("t-partition-0", PATIENCE_S).topics["t-partition-0"].partitions))
+        self.assertNotIn("t-partition-0", producer.list_topics(timeout=PATIENCE_S).topics)
         deletion = (admin := AdminClient(self.config)).delete_topics(["t-partition-0"])["t-partition-0"]
         self.assertRaises(kafka.KafkaException, deletion.result)
         self.assert_warns("partition_name", lambda: admin.list_topics("t-partition-1", PATIENCE_S))
@@ -173,10 +191,21 @@ class KafkaRules(RuleTest):
         self.serve("--topic", "t", *authorizer, "--set", "allow.everyone.if.no.acl.found=true")
         for act in acts.values():
             act()
+        producer = acts["Write"]()
         self.assertEqual(set(), self.passed())
+        denial = AclBinding(ResourceType.TOPIC, "t", ResourcePatternType.LITERAL, "User:*", "*", AclOperation.WRITE,
+                            AclPermissionType.DENY)
+        admin = AdminClient(self.config)
+        admin.create_acls([denial])[denial].result()
+        self.wait_until(lambda: producer.send(b"tea") and self.passed() == {"acl.Write"})
 
 
 class OwnDifferences(RuleTest):
+    def test_a_subscription_name_that_only_wavetank_refuses_raises_a_warning(self):
+        self.serve("--strict", "--topic", "t")
+        self.assertRaises(pulsar.NotAllowedError, self.pulsar.subscribe, "t", "s" * 600)
+        self.assertIn("difference.subscription_name", self.warnings())
+
     def test_ursa_warns_of_what_that_engine_lacks(self):
         self.serve("--ursa", "--strict", "--interop", "kop", "--topic", "t")
         self.write("t", config={"enable.idempotence": True})

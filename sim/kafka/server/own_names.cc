@@ -167,7 +167,8 @@ void OwnNames::take(std::string& name) {
 
 void OwnNames::give(std::string& name) const {
   if (name.empty() || controller::is_internal_topic(name)) return;
-  for (const std::string& spelling : possible_spellings(name)) {
+  // A listing of all topics describes every partition, so it must not use the name of the first one.
+  for (const std::string& spelling : api_ == "Metadata" ? spellings_of(name) : possible_spellings(name)) {
     if (!client_.spoken_names.contains(spelling)) continue;
     name = spelling;
     return;

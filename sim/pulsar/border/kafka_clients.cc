@@ -6,6 +6,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/pulsar/border/rules.h"
+#include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/topics/positions.h"
 
 namespace wt::pulsar {
@@ -128,7 +129,12 @@ void KafkaClientWatch::note_produce(broker::Partition& partition,
   }
   if (state->is_disabled) warn("enablePersistentTopics", name, kWrites, " while persistent topics are off");
   if (limits.wants_encryption) warn("encryptionRequired", name, kWrites, " without encryption");
-  if (is_beyond(records.bytes, limits.message_bytes) || records.bytes > max_message_bytes_)
+  // Pulsar's default size is no concern of a topic that only Kafka clients use.
+  const bool exceeds_broker_size =
+      records.bytes > max_message_bytes_ &&
+      (max_message_bytes_ != ServerOptions().max_message_bytes ||
+       topics_.loaded(partition.identity().topic_id, partition.identity().index) != nullptr);
+  if (is_beyond(records.bytes, limits.message_bytes) || exceeds_broker_size)
     warn("maxMessageSize", name, kWrites, " with a batch above the maximum message size");
   const bool exceeds_broker = is_too_fast(broker_publish_, now_ns, records);
   if (is_too_fast(state->publish, now_ns, records) || exceeds_broker)

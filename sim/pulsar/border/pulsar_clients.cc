@@ -5,8 +5,10 @@
 #include "absl/strings/str_cat.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
+#include "sim/controller/names.h"
 #include "sim/formats/records/kafka_view.h"
 #include "sim/formats/records/record.h"
+#include "sim/kernel/leniency.h"
 #include "sim/pulsar/border/rules.h"
 
 namespace wt::pulsar {
@@ -81,6 +83,17 @@ void check_acls(Topics& topics, std::string_view role, controller::AclOperation 
   warn_of_passed_rule(*topics.broker().border(), "acl." + name,
                       absl::StrCat("A Pulsar client passes Kafka's ACLs, which do not allow User:", user,
                                    " the operation ", name, " on ", place.kafka_name, "."));
+}
+
+void check_acls(Topics& topics, std::string_view role, controller::AclOperation operation,
+                const Topic& topic) {
+  if (topics.options().acls_allow && topic.is_kept())
+    check_acls(topics, role, operation,
+               controller::full_topic_name(topic.shared_partition()->identity().topic));
+}
+
+void warn_of_subscription_name(Kernel& kernel, std::string_view problem) {
+  warn_of_difference(kernel, "subscription_name", std::string(problem) + ". A real Pulsar would accept it.");
 }
 
 }  // namespace wt::pulsar

@@ -15,5 +15,11 @@ void check_topic_configs(broker::Broker& broker, const broker::Partition& partit
 // The role is empty for a client that has not logged in, and `topic` is Pulsar's name.
 void check_acls(Topics& topics, std::string_view role, controller::AclOperation operation,
                 std::string_view topic);
+// An ACL can change while a producer or a consumer is open.
+void check_acls(Topics& topics, std::string_view role, controller::AclOperation operation,
+                const Topic& topic);
+
+// Only Wavetank refuses the name of the subscription that stands for Kafka's clients, and a long one.
+void warn_of_subscription_name(Kernel& kernel, std::string_view problem);
 
 }  // namespace wt::pulsar

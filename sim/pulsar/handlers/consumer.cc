@@ -75,6 +75,7 @@ bool Connection::on_subscribe(const Frame& frame) {
   } else if (!problem.empty()) {
     // A real broker refuses the empty name alone, and calls it so.
     const bool is_empty = command->subscription.empty();
+    if (!is_empty) warn_of_subscription_name(process_.kernel(), problem);
     answer_error(request_id,
                  {is_empty ? ServerError::producer_busy : ServerError::not_allowed, std::string(problem)});
   } else if (receivers_.size() >= server_.options().max_producers) {
@@ -226,6 +227,7 @@ bool Connection::on_flow(const Frame& frame) {
   const StatusOr<CommandFlow> command = protobuf::decode<CommandFlow>(frame.command);
   if (!command.ok() || command->message_permits == 0) return false;
   if (Receiver* found = receiver(command->consumer_id)) {
+    check_acls(server_.topics(), role_, controller::AclOperation::read, *found->topic);
     if (!found->consumer->knows_active) found->subscription->tell_active();
     found->subscription->flow(*found->consumer, command->message_permits);
   }

@@ -41,6 +41,7 @@ bool Connection::on_producer(const Frame& frame) {
   const std::string initial = command->initial_subscription_name.value_or("");
   const std::string_view problem = initial.empty() ? "" : subscription_name_problem(initial);
   if (!problem.empty()) {
+    warn_of_subscription_name(process_.kernel(), problem);
     answer_error(command->request_id, {ServerError::not_allowed, std::string(problem)});
     return true;
   }
@@ -239,6 +240,7 @@ bool Connection::on_send(const Frame& frame) {
     process_.trace(is_chunk ? "pulsar.entry.chunked"_label : "pulsar.entry.unconvertible"_label,
                    identity.index, stream_.id(), hash_text(identity.topic));
   }
+  check_acls(server_.topics(), role_, controller::AclOperation::write, *publisher.topic);
   check_topic_configs(server_.broker(), *publisher.topic->shared_partition(), entry);
   publisher.topic->throttles().published(process_.now(), metadata->message_count(),
                                          static_cast<std::int64_t>(message->entry.size()));
