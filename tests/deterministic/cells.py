@@ -24,7 +24,7 @@ def pytest_sessionfinish(session):
     shop.shared("after")
     if shop.CELL == "exit code" and not shop.check(): session.exitstatus = 7
 """, "test_shop.py": """
-import os, sys, pytest
+import concurrent.futures, os, sys, unittest, pytest
 from shop import *
 def test_sound(): assert sound()
 def test_check(): assert check()
@@ -44,6 +44,25 @@ def test_marked(audit):
         if not has_metadata: raise OSError("no metadata")
     finally:
         if CELL != "teardown": read()
+def send():
+    control("any_faults")
+    if not check(): raise OSError("no metadata")
+class Old(unittest.TestCase):
+    def tearDown(self): read()
+    def test_case(self): send()
+def test_pooled():
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        pool.submit(int).result()
+        try: send()
+        finally: pool.submit(read).result()
+def test_swallows():
+    try: return send()
+    except OSError as error:
+        open(os.devnull).close()
+        swallowed = error
+    assert not vars(swallowed)
+    read()
+    raise TimeoutError("no order") from swallowed
 """, "one/test_same.py": "from shop import *\ndef test_same(): assert sound()\n",
     "two/test_same.py": "from shop import *\ndef test_same(): assert check()\n"}
 
@@ -179,6 +198,12 @@ test('broken', () => assert(false));
 test('quiet', () => {});
 test('exits', () => { check().then(holds => holds || Promise.reject(Error('no metadata'))); });
 test('wobbly', () => assert(fs.existsSync('tried') || fs.writeFileSync('tried', '')));
+test('swallows', async () => {
+  await control('any_faults', '{}');
+  const cause = await check().then(holds => { if (!holds) throw Error('no metadata'); }).catch(error => error);
+  await read();
+  if (cause) throw Error('no order', {cause});
+});
 test('marked', async t => {
   t.after(read);
   await control('any_faults', '{}');

@@ -16,6 +16,7 @@ class Table(Inside):
 
     files = None
     has_exceptions = True
+    failed_set_up = "quiet fails"
     teardowns = ("finally", "teardown")
     shared_exceptions = ("before throws", "after throws")
 
@@ -76,7 +77,7 @@ class Table(Inside):
         self.assertRegex(self.check_pair("none", self.alternatives(), tests=2)["topic"], "check$")
 
     def test_failure_before_the_first_test(self):
-        self.assertIn("quiet fails", self.check_pair("before", self.command("quiet"))["message"])
+        self.assertIn(self.failed_set_up, self.check_pair("before", self.command("quiet"))["message"])
 
     def test_failure_after_the_last_test(self):
         self.assertIn("quiet fails", self.check_pair("after", self.command("quiet"))["message"])
@@ -130,6 +131,13 @@ class Pytest(Table):
     def test_option_of_pytest_is_none_of_python(self):
         self.write({"options.py": "def pytest_addoption(parser): parser.addoption('-E')"})
         self.check_pair("none", [*self.alternatives(), "-p", "options", "-E", "kafka"], tests=2)
+
+    def test_reading_teardown_of_unittest_or_in_a_thread_pool_leaves_a_note(self):
+        for name in ("case", "pooled"):
+            self.check_note("none", self.command(name))
+
+    def test_swallowed_error_is_unchanged_and_excuses_no_later_one(self):
+        self.assertIn("no order", self.check_pair("none", self.command("swallows"))["message"])
 
     def test_count_that_differs_is_no_pass(self):
         self.write({"recount.py": "def pytest_runtest_teardown(item): item.session.testscollected = 2"})
@@ -191,6 +199,7 @@ class Go(Table):
     files = cells.GO
     second_name = "^till "
     has_exceptions = False
+    failed_set_up = "quiet crashes"
     teardowns = shared_exceptions = ()
 
     def prepare(self):
@@ -225,6 +234,9 @@ class Node(Table):
 
     def command(self, *names):
         return ["node", "--test", "--test-name-pattern", f"^({'|'.join(names)})$", "shop.test.js"]
+
+    def test_swallowed_error_excuses_no_later_one(self):
+        self.assertIn("no order", self.check_pair("none", self.command("swallows"))["message"])
 
     def test_option_of_a_script_is_none_of_node(self):
         self.write({"main.js": "require('./shop.js').check().then(holds => process.exit(holds ? 0 : 1))"})

@@ -132,6 +132,8 @@ void read_go_report(const std::string& report, int status, TestProgram& program)
       endings[name] = event == "SKIP" ? TestEnding{How::skipped} : go_pass(subtests[name], filter_matches);
     }
   }
+  // log.Fatal in the set-up of TestMain exits with 1, as a failed test does.
+  const bool has_not_begun = !absl::StrContains(report, '\x16');
   // A test that dies may have reported an error before.
   if (status > 1 && (endings[name].has_failed() || endings[name].how == How::unfinished)) {
     const TestEnding error = go_failure_among(messages[name], program.folder);
@@ -139,7 +141,7 @@ void read_go_report(const std::string& report, int status, TestProgram& program)
                      .text = error.line == 0 ? ""
                                              : absl::StrCat("Before that, ", error.file, ":", error.line,
                                                             ": ", error.text)};
-  } else if (status > 1) {
+  } else if (status > 1 || (status == 1 && has_not_begun)) {
     program.outside = {.how = How::crash, .text = absl::StrCat("Its exit code is ", status, ".")};
   }
   for (ReportedTest& test : program.tests) test.ending = endings[test.name];

@@ -69,7 +69,9 @@ function failureOf(error, file) {
   if (error?.failureType === 'cancelledByParent') return {ending: 'hang', text};
   const line = Number(frame?.match(/:(\d+):\d+\)?$/)?.[1] ?? 0);
   if (!isAssertion && isFatal(error?.failureType)) return {ending: 'crash', file, line, text: `${error.failureType}: ${text}`};
-  return {ending: isAssertion || lacksResult ? 'assertion' : 'exception', file, line, text, moment: momentOf(cause)};
+  // A test that gives up may name as the cause an error that it has swallowed long before.
+  const moment = frame !== undefined && frame === frames[0] ? moments.get(cause) ?? momentNow() : momentOf(cause);
+  return {ending: isAssertion || lacksResult ? 'assertion' : 'exception', file, line, text, moment};
 }
 
 /** The runner blames no test for an error that comes after its test has ended, but it exits with 1. */

@@ -1,13 +1,15 @@
 """A plugin of pytest that reports each test to `wavetank test`, and runs one alone. PYTEST_DONT_REWRITE"""
 from __future__ import annotations
 
+import functools
 import gc
 import json
 import os
 import sys
 import time
 import traceback
-from collections.abc import Generator
+from collections.abc import Callable, Generator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
@@ -26,6 +28,9 @@ _write, _fstat, _access, _dumps, _time = os.write, os.fstat, os.access, json.dum
 # The files and shared fixtures that have sent requests, which a later test may judge. "" stands for the imports.
 _senders: set[str] = set()
 _last: list[tuple[pytest.Item, int]] = []  # The latest test, and the requests until its end.
+# The exceptions of this test with their moments. An attribute would show in what a program makes of its exception.
+_exceptions: list[tuple[BaseException, int]] = []
+_MOST_EXCEPTIONS = 100
 _repeated_items = 0  # A file that the command names twice has each of its tests twice.
 
 
@@ -45,11 +50,22 @@ def _tell_of_hook(outcome: Any) -> None:
         _tell(**_failure(None, error))
 
 
-def _note_exception_in_flight(_event: str, _arguments: object) -> None:
+def _note_exception_in_flight(*_event: object) -> None:
     """A `finally` that calls the cluster causes audit events, while its exception is the current one."""
+    # An exception holds the clients of its frames, so it goes when only this list and the call refer to it.
+    _exceptions[:] = [one for one in _exceptions[-_MOST_EXCEPTIONS:] if sys.getrefcount(one[0]) > 2]
     error = sys.exc_info()[1]
-    if error is not None and "_wavetank_moment" not in vars(error):
-        vars(error)["_wavetank_moment"] = _fstat(_moments).st_size
+    if error is not None and not any(known is error for known, _ in _exceptions):
+        _exceptions.append((error, _fstat(_moments).st_size))
+
+
+def _noting_exception(function: Callable[..., Any]) -> Callable[..., Any]:
+    """This is for a function that hands the work on, and causes no audit event in the thread of the exception."""
+    @functools.wraps(function)
+    def call(*arguments: object, **options: object) -> object:
+        _note_exception_in_flight()
+        return function(*arguments, **options)
+    return call
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -91,6 +107,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
         _tell_of(item, ending="absent")
     if _MOMENTS:
         sys.addaudithook(_note_exception_in_flight)
+        ThreadPoolExecutor.submit = _noting_exception(ThreadPoolExecutor.submit)  # type: ignore[method-assign]
 
 
 def _watch_requests(sender: str) -> Generator[None, Any, None]:
@@ -125,6 +142,8 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, None]:
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
     _tell_of(item, ending="unfinished", began_ns=_time())
+    if _MOMENTS and hasattr(item, "addError"):  # unittest keeps an error there until tearDown has ended.
+        item.addError = _noting_exception(item.addError)
     yield
 
 
@@ -141,11 +160,12 @@ def _assertion_in(error: BaseException | None, depth: int = 0) -> BaseException 
 
 
 def _moment_of(error: BaseException | None, depth: int = 0) -> int:
-    """An exception that only wraps another is as old as that."""
+    """An exception that wraps the one that is being handled is as old as that."""
     now = _fstat(_moments).st_size
     if error is None or depth > 8:
         return now
-    return min(vars(error).get("_wavetank_moment", now), _moment_of(error.__cause__, depth + 1))
+    wrapped = error.__cause__ if error.__cause__ is error.__context__ else None
+    return min(next((at for known, at in _exceptions if known is error), now), _moment_of(wrapped, depth + 1))
 
 
 def _failure(item: pytest.Item | None, error: BaseException) -> dict[str, object]:
