@@ -26,8 +26,11 @@ class RandomProgram {
   RandomProgram(sim::Run& run, std::filesystem::path folder, std::string& log)
       : run_(run), cluster_(run.cluster()), folder_(std::move(folder)), log_(log) {}
 
-  void play(bool has_pulsar) {
-    if (pick({"exactly once", "at least once"}) == "exactly once") run_.expect_exactly_once();
+  void play(bool has_pulsar, bool has_outages) {
+    const bool is_exactly_once = pick({"exactly once", "at least once"}) == "exactly once";
+    if (is_exactly_once) run_.expect_exactly_once();
+    // Without idempotence, a lost response does cause a duplicate.
+    needs_idempotence_ = is_exactly_once && has_outages;
     Calls calls = kafka_calls();
     calls.merge(operator_calls());
     calls.merge(request_calls());
@@ -89,7 +92,8 @@ class RandomProgram {
     return {{"send",
              [this] {
                if (!producer_ || does("anew"))
-                 producer_.emplace(run_, sim::ProducerOptions{.idempotent = does("idempotent")});
+                 producer_.emplace(
+                     run_, sim::ProducerOptions{.idempotent = does("idempotent") || needs_idempotence_});
                producer_->send_record(topic_, record());
              }},
             {"transact",
@@ -257,6 +261,7 @@ class RandomProgram {
   Cluster& cluster_;
   std::filesystem::path folder_;
   std::string& log_;
+  bool needs_idempotence_ = false;
   std::string topic_;
   bool has_dump_ = false;
   std::optional<sim::Producer> producer_;
@@ -299,7 +304,7 @@ TEST_CASE("no random sequence of public calls fails the judge", "[merge]") {
     const sim::Result result = campaign.run_with(
         [&](sim::Run& run) {
           log.clear();
-          RandomProgram(run, folder, log).play(is_shared);
+          RandomProgram(run, folder, log).play(is_shared, has_outages);
         },
         faults);
     struck += faults.size() - result.unreached.size();

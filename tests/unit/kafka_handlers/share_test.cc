@@ -560,6 +560,8 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
   CHECK(found().empty());
   history.acquisitions[0].finished = Fate::done;
   history.acquisitions.push_back({0, place, 0, 0, 3, Fate::unknown, 0});
+  CHECK(found() == "redelivered");
+  audit.leader_epochs[place][2] = 5;  // Its broker may have been replaced.
   CHECK(found().empty());
   history.acquisitions[1].confirmed = 4;
   CHECK(found() == "redelivered");
