@@ -109,6 +109,7 @@ nav:
           - wavetank test --max-delay: reference/test-delays.md
           - wavetank test --faults: reference/test-faults.md
           - Steps and clients of a scenario: reference/scenario-steps.md
+          - Simulated clients: reference/simulated-clients.md
           - Recordings and data files: reference/recording-files.md
           - The diagnosis: reference/diagnosis.md
           - The control API: reference/control-api.md
