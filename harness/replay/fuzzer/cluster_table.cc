@@ -2,6 +2,7 @@
 #include <array>
 
 #include "harness/replay/fuzzer/draft.h"
+#include "sim/kernel/hash.h"
 #include "sim/stream/profiles.h"
 
 namespace wt::harness::fuzzer {
@@ -100,6 +101,13 @@ void draw_storage(Draft& draft) {
   options["ack_quorum"] = draft.one_in(5) ? 1 : 2;
 }
 
+// The choice takes no draw, so that a seed has the same steps with both values.
+void draw_interop(Draft& draft) {
+  if (!draft.has(Needs::pulsar)) return;
+  RandomStream ahead = draft.random;
+  draft.plan.cluster["interop"] = fold64(ahead.next(), hash_text("interop")) % 3 == 0 ? "kop" : "unified";
+}
+
 void shorten_sessions(Draft& draft) {
   for (const std::string prefix :
        {"group.consumer.", "group.consumer.min.", "group.streams.", "group.streams.min."}) {
@@ -154,6 +162,7 @@ void draw_cluster(Draft& draft) {
   draft.cluster_map("broker_configs")["log.cleaner.backoff.ms"] = "200";
   draw_settings(draft, kClusterSettings, draft.plan.cluster);
   draw_storage(draft);
+  draw_interop(draft);
   if (!draft.one_in(3)) shorten_sessions(draft);
   if (draft.plan.cluster.contains("start_stopped")) start_cluster(draft);
   const std::int64_t topics = draft.one_in(3) ? draft.between(2, 3) : 1;
