@@ -15,7 +15,8 @@ using Settings = std::map<std::string, std::string>;
 
 template <class Client>
 std::unique_ptr<Client> create_client(const Settings& settings) {
-  const std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
+  const std::unique_ptr<RdKafka::Conf> conf(
+      RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
   std::string error;
   for (const auto& [name, value] : settings) {
     if (conf->set(name, value, error) != RdKafka::Conf::CONF_OK)
@@ -92,14 +93,17 @@ class Billing {
   std::unique_ptr<RdKafka::KafkaConsumer> consumer_;
 };
 
-// Writes a shipment with Kafka's client. Its key is the customer, and a header names the carrier.
+// Writes a shipment with Kafka's client. Its key is the customer, and a header names the
+// carrier.
 inline void ship(const Settings& settings, const std::string& customer, std::string item,
                  const std::string& carrier) {
   const auto producer = create_client<RdKafka::Producer>(settings);
-  RdKafka::Headers* const headers = RdKafka::Headers::create();  // The producer deletes them.
+  RdKafka::Headers* const headers =
+      RdKafka::Headers::create();  // The producer deletes them.
   headers->add("carrier", carrier);
   check(producer->produce("shipments", 0, RdKafka::Producer::RK_MSG_COPY, item.data(),
-                          item.size(), customer.data(), customer.size(), 0, headers, nullptr));
+                          item.size(), customer.data(), customer.size(), 0, headers,
+                          nullptr));
   check(producer->flush(kTimeoutMs));
 }
 
