@@ -1,5 +1,6 @@
 #include "harness/test_command/run_apart.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -66,7 +67,8 @@ int Trunk::run_branch(const TestRun& run, const Start& start) {
   } else {
     process_ = start_apart(run, start, process::open_socket_pair(link_));
   }
-  if (unsigned char code = 0; ::read(link_.get(), &code, 1) == 1) return code;
+  if (unsigned char code = 0; await_descriptor(link_.get(), POLLIN) && ::read(link_.get(), &code, 1) == 1)
+    return code;
   link_ = skip::Descriptor();
   return await_apart(std::exchange(process_, 0));
 }

@@ -39,7 +39,7 @@ int run_once(const TestRun& run) {
 }
 
 int run_for_session(const TestRun& run) {
-  // An interrupted search kills its jobs.
+  // A run ends with its job, even if that is killed.
   if (std::filesystem::exists(run.folder / "plan.json") && ::getsid(0) == ::getppid())
     signal_at_parent_end(SIGTERM);
   const std::optional<int> code = run_with_build_tool(run);

@@ -20,16 +20,6 @@ constexpr std::string_view kSurefirePing = ":maven-surefire-command:\004:noop:";
 volatile std::sig_atomic_t latest_ending_signal = 0;
 bool has_open_line = false;  // Both outputs mostly lead to one terminal or log.
 
-// A parent such as Node may have made the descriptor non-blocking. Returns false after an ending signal.
-bool await_descriptor(int descriptor, short event) {
-  constexpr int kLook_ms = 100;
-  pollfd awaited{descriptor, event, 0};
-  while (::poll(&awaited, 1, kLook_ms) <= 0) {
-    if (ending_signal() != 0) return false;
-  }
-  return true;
-}
-
 // One line at a time, so that the pieces do not depend on the speed of the writer.
 std::string read_input_line(bool takes_any_piece) {
   constexpr std::size_t kMost_bytes = 1 << 16;
@@ -64,6 +54,15 @@ int ending_signal() {
   return latest_ending_signal;
 }
 
+bool await_descriptor(int descriptor, short event) {
+  constexpr int kLook_ms = 100;
+  pollfd awaited{descriptor, event, 0};
+  while (::poll(&awaited, 1, kLook_ms) <= 0) {
+    if (ending_signal() != 0) return false;
+  }
+  return true;
+}
+
 void tell_user(const std::string& text) {
   print_own_line("wavetank: " + text);
 }
@@ -72,6 +71,7 @@ void print_own_line(const std::string& text) {
   write_whole(STDERR_FILENO, (has_open_line ? "\n" : "") + text + "\n");
 }
 
+// A parent such as Node may have made the descriptor non-blocking.
 void write_whole(int descriptor, std::string_view text) {
   if (!text.empty()) has_open_line = text.back() != '\n';
   while (!text.empty()) {

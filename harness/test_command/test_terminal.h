@@ -15,6 +15,8 @@ namespace wt::harness::launch {
 void catch_ending_signals(bool has_debugger);
 // Returns the latest of them, or 0.
 int ending_signal();
+// Waits for an event of poll(). Returns false after an ending signal.
+bool await_descriptor(int descriptor, short event);
 
 // These print on standard error, the second behind the program's name.
 void print_own_line(const std::string& text);

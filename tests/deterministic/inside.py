@@ -3,6 +3,7 @@ import contextlib
 import os
 import re
 import select
+import signal
 import subprocess
 import sys
 import tempfile
@@ -51,6 +52,17 @@ class Inside(unittest.TestCase):
 
     def inside(self, command, *options, **expected):
         return self.outside(PROGRAM, "test", DATE, *options, "--", *command, **expected)
+
+    def leftovers(self):
+        """Lists the temporary files of this test's commands, and their processes that nobody has killed."""
+        found = [str(path) for path in self.folder.glob("tmp/*")]
+        for process in Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                words = (process / "cmdline").read_bytes() + (process / "environ").read_bytes()
+                pending = int(re.search(r"ShdPnd:\s*(\w+)", (process / "status").read_text())[1], 16)
+                if bytes(self.folder) in words and not pending >> (signal.SIGKILL - 1) & 1:
+                    found.append(words[:200])
+        return found
 
     def use_own_gradle_home(self):
         self.environment["GRADLE_USER_HOME"] = str(self.folder / "home")

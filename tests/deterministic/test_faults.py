@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 import textwrap
+import time
 import unittest
 
 import endings
@@ -116,15 +117,18 @@ class Command(Search):
             self.assertIn(text, self.said)
         self.assertIn("requires --faults", self.inside(["true"], "--only=tea", code=2).stderr)
 
-    def test_interrupt_reports_what_was_found(self):
-        command = self.script("assert ask()\nif not ask():\n    while True: pass")
+    def test_interrupt_reports_what_was_found_and_leaves_nothing(self):
+        spin = "while :; do :; done"
+        command = self.script(f"assert ask()\nask() or os.execlp('sh', 'sh', '-c', '{spin}')")
         with subprocess.Popen([PROGRAM, "test", DATE, "--faults", "--jobs=1", "--", *command],
                               cwd=self.folder, text=True, env=self.environment,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as search:
             next(line for line in search.stdout if line.startswith("seen"))
+            while search.poll() is None and spin not in str(self.leftovers()):
+                time.sleep(0.05)
             search.send_signal(signal.SIGINT)
             self.assertRegex(search.stdout.read(), f"(?s)Fault: +{LOST} #1.*1 left untried")
-        self.assertEqual(search.returncode, 130)
+        self.assertEqual((search.returncode, self.leftovers()), (130, []))
 
 
 class Frameworks(Search):

@@ -25,8 +25,8 @@ class WorkerPool {
   WorkerPool(Work work, Lifetime lifetime) : work_(std::move(work)), lifetime_(lifetime) {}
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
-  // It ends the busy workers, and waits for all. Those for one request get SIGTERM, so that they can clean
-  // up.
+  // It sends SIGTERM to the busy workers, and waits for all. A worker for one request has the caller's
+  // handler. One for many requests dies, unless its work has set a handler to clean up.
   ~WorkerPool();
 
   // Whether this system can fork.

@@ -142,6 +142,8 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
 }
 
 search::Outcome TestRunner::perform(const search::Job& job) {
+  // A job that died of its SIGTERM would leave its run to outlive the search.
+  catch_ending_signals(!run_.debugger.empty());
   search::Outcome outcome;
   try {
     outcome = outcome_of(job);

@@ -49,6 +49,16 @@ bool receive_line(int socket, int flags, std::string& received) {
   return true;
 }
 
+// Blocks or unblocks SIGTERM in this thread, and returns whether it was blocked.
+bool block_termination(bool blocks) {
+  sigset_t termination;
+  sigset_t before;
+  sigemptyset(&termination);
+  sigaddset(&termination, SIGTERM);
+  ::pthread_sigmask(blocks ? SIG_BLOCK : SIG_UNBLOCK, &termination, &before);
+  return sigismember(&before, SIGTERM) == 1;
+}
+
 }  // namespace
 
 bool WorkerPool::is_available() {
@@ -57,7 +67,7 @@ bool WorkerPool::is_available() {
 
 WorkerPool::~WorkerPool() {
   for (const Worker& worker : workers_) {
-    if (worker.id) ::kill(worker.pid, lifetime_ == Lifetime::one_request ? SIGTERM : SIGKILL);
+    if (worker.id) ::kill(worker.pid, SIGTERM);
     ::shutdown(worker.socket, SHUT_RDWR);
   }
   for (const Worker& worker : workers_) {
@@ -84,8 +94,14 @@ bool WorkerPool::add_worker() {
   if (!native::open_socket_pair(ends)) return false;
   std::fflush(nullptr);
   const int parent = ::getpid();
+  // A handler of the caller must not swallow a SIGTERM that comes before the worker has set its own.
+  const bool was_blocked = block_termination(true);
   const int child = ::fork();
+  if (child != 0) block_termination(was_blocked);
   if (child == 0) {
+    // A simulated run has nothing to clean up that its janitor would not.
+    if (lifetime_ == Lifetime::many_requests) ::signal(SIGTERM, SIG_DFL);
+    block_termination(was_blocked && lifetime_ == Lifetime::one_request);
     signal_at_parent_end(SIGTERM);
     if (::getppid() != parent) ::_exit(0);
     ::close(ends[0]);
@@ -101,14 +117,6 @@ bool WorkerPool::add_worker() {
 // An exception must not unwind into the copy of the caller, which may be a test framework.
 void WorkerPool::serve(int socket) const {
   ::setsid();  // The terminal's Ctrl-C is for the parent, which ends the workers in good order.
-  if (lifetime_ == Lifetime::many_requests) {
-    // A simulated run has nothing to clean up that its janitor would not.
-    ::signal(SIGTERM, SIG_DFL);
-    sigset_t ending;
-    sigemptyset(&ending);
-    sigaddset(&ending, SIGTERM);
-    ::sigprocmask(SIG_UNBLOCK, &ending, nullptr);
-  }
   try {
     for (std::string line; receive_line(socket, 0, line); line.clear()) {
       const Value result = work_(value_in_line(line));
