@@ -2,6 +2,7 @@
 
 `check` asks for metadata. It survives a lost response unless the variable BUG is set, and `sound` always does.
 `shared` stands for the code before the first test or after the last. `wobbly` fails until it runs again.
+`partial` has a subtest that passes, one that always skips, and one that skips if `check` fails.
 `marked` throws after it has read its records, or before it reads them in a `finally` or a teardown.
 """
 import endings
@@ -31,6 +32,9 @@ def test_check(): assert check()
 def test_broken(): assert False
 def test_quiet(): pass
 def test_exits(): check() or sys.exit(1)
+def test_partial(subtests):
+    for holds in (True, False, check()):
+        with subtests.test(): holds or pytest.skip()
 def test_wobbly(): assert os.path.exists("tried") or not open("tried", "w")
 @pytest.fixture
 def audit():
@@ -162,7 +166,16 @@ func Test_sound(t *testing.T) {
 func Test_check(t *testing.T) { require(t, check()) }
 func Test_same(t *testing.T) { require(t, sound()) }
 func Test_broken(t *testing.T) { t.Fail() }
+func Test_fragile(t *testing.T) { require(t, ask()) }
 func Test_quiet(t *testing.T) {}
+func Test_partial(t *testing.T) {
+  t.Run("passes", func(*testing.T) {})
+  t.Run("skips", (*testing.T).SkipNow)
+  t.Run("asks", func(t *testing.T) {
+    t.Run("first", func(*testing.T) {})
+    if !check() { t.SkipNow() }
+  })
+}
 func Test_exits(t *testing.T) {
   if !check() { t.Error("no metadata")
     var missing *int
@@ -196,6 +209,22 @@ describe('one', () => { test('same', async () => assert(await sound())); });
 describe('two', () => { test('same', async () => assert(await check())); });
 test('broken', () => assert(false));
 test('quiet', () => {});
+test('partial', async t => {
+  for (const holds of [true, false, await check()]) await t.test('partial', t => holds || t.skip());
+});
+test('primitive', async () => {
+  await control('any_faults', '{}');
+  const thrown = cell === 'undefined' ? undefined : 'no metadata';
+  try {
+    if (!await check()) throw thrown;
+  } catch (error) {
+    if (cell !== 'again') throw error;
+    await read();
+    throw 'no metadata';
+  } finally {
+    await read();
+  }
+});
 test('exits', () => { check().then(holds => holds || Promise.reject(Error('no metadata'))); });
 test('wobbly', () => assert(fs.existsSync('tried') || fs.writeFileSync('tried', '')));
 test('swallows', async () => {

@@ -16,6 +16,7 @@ class Table(Inside):
 
     files = None
     has_exceptions = True
+    has_subtests = False
     failed_set_up = "quiet fails"
     teardowns = ("finally", "teardown")
     shared_exceptions = ("before throws", "after throws")
@@ -98,6 +99,13 @@ class Table(Inside):
         for cell in self.teardowns:
             self.check_note(cell, self.command("marked"))
 
+    def test_subtest_that_skips_only_under_a_fault_is_a_note(self):
+        if self.has_subtests:
+            self.search("none", self.command("partial"), bug=False, code=0)
+            self.assertIn("subtests have skipped", self.said)
+            self.check_note("none", self.command("partial"))
+            self.assertIn("More of its subtests skip", self.said)
+
     def test_rerun_is_named(self):
         said = self.inside([*SERVE, *self.rerun()], "--seeds=1", "--isolated").stderr
         self.assertRegex(said, r"warning: .*wobbly.* has failed under seed 1")
@@ -114,6 +122,7 @@ class Table(Inside):
 class Pytest(Table):
     files = cells.PYTHON
     second_name = "two/test_same.py"
+    has_subtests = True
 
     def prepare(self):
         self.environment.update(PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", PYTHONPATH=str(self.folder))
@@ -199,6 +208,7 @@ class Go(Table):
     files = cells.GO
     second_name = "^till "
     has_exceptions = False
+    has_subtests = True
     failed_set_up = "quiet crashes"
     teardowns = shared_exceptions = ()
 
@@ -213,6 +223,11 @@ class Go(Table):
 
     def alternatives(self):
         return self.command("sound/kafka", "(check|a/b)")
+
+    def test_later_alternative_that_fails_at_once_is_no_pass(self):
+        runs = self.search("none", self.command("sound/kafka", "fragile"), bug=False, code=11)["runs"]
+        self.assertEqual({(run["topic"], run["verdict"]) for run in runs},
+                         {("Test_sound", "passed"), ("Test_fragile", "surfaced")})
 
     def test_panic_names_its_line_and_the_error_before_it(self):
         message = self.search("none", self.command("exits"), bug=True, code=1)["findings"][0]["message"]
@@ -231,12 +246,18 @@ class Go(Table):
 class Node(Table):
     files = cells.NODE
     second_name = r"same \(two\)"
+    has_subtests = True
 
     def command(self, *names):
         return ["node", "--test", "--test-name-pattern", f"^({'|'.join(names)})$", "shop.test.js"]
 
     def test_swallowed_error_excuses_no_later_one(self):
         self.assertIn("no order", self.check_pair("none", self.command("swallows"))["message"])
+
+    def test_primitive_is_dated_by_its_latest_throw(self):
+        for cell in ("string", "undefined"):
+            self.check_note(cell, self.command("primitive"))
+        self.assertIn("primitive throws", self.check_pair("again", self.command("primitive"))["message"])
 
     def test_option_of_a_script_is_none_of_node(self):
         self.write({"main.js": "require('./shop.js').check().then(holds => process.exit(holds ? 0 : 1))"})

@@ -34,17 +34,21 @@ void drop_catch2_selection(Words& arguments) {
   }
 }
 
+TestEnding catch2_pass(const std::string& test) {
+  std::int64_t skips = 0;
+  for (std::size_t at = 0; (at = test.find("<Skip", at)) != std::string::npos; ++at) ++skips;
+  if (skips == 0) return {How::passed};
+  if (!RE2::PartialMatch(test, R"re(<OverallResults [^>]*skipped="false")re")) return {How::skipped};
+  return {.how = How::passed, .subtests = TestCounts{.passed = 1, .skipped = skips}};
+}
+
 // A crash cuts the report off, so a parser of XML would refuse it.
 TestEnding ending_in_catch2(const std::string& test) {
   static const RE2 kFailure(
       R"re((?s)<(Expression success="false" type="\w*"|Failure|Exception|FatalErrorCondition) filename="([^"]*)" line="(\d+)"/?>(.*?)(?:</(?:Expression|Failure|Exception|FatalErrorCondition)>|<OverallResult))re");
   static const RE2 kExpansion(R"(\s*</Original>\s*<Expanded>\s*)");
   static const RE2 kTag(R"(\s*<[^>]*>\s*)");
-  if (absl::StrContains(test, R"(<OverallResult success="true")"))
-    return {absl::StrContains(test, "<Skip") &&
-                    !RE2::PartialMatch(test, R"re(<OverallResults [^>]*skipped="false")re")
-                ? How::skipped
-                : How::passed};
+  if (absl::StrContains(test, R"(<OverallResult success="true")")) return catch2_pass(test);
   TestEnding ending{How::assertion};
   std::string element;
   if (!RE2::PartialMatch(test, kFailure, &element, &ending.file, &ending.line, &ending.text))

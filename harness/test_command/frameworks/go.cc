@@ -86,13 +86,17 @@ TestEnding go_failure_among(const std::vector<TestEnding>& messages, const std::
   return likely;
 }
 
-// `results` has the event that has ended each subtest, by its path.
+// `results` has the event that has ended each subtest, by its path. A subtest may skip after its own
+// subtests have passed.
 TestCounts count_innermost(const std::map<std::string, std::string>& results) {
   TestCounts counts;
   for (const auto& [path, event] : results) {
     const auto child = results.lower_bound(path + "/");
-    if (child == results.end() || !child->first.starts_with(path + "/"))
-      ++(event == "PASS" ? counts.passed : counts.skipped);
+    if (event == "SKIP") {
+      ++counts.skipped;
+    } else if (child == results.end() || !child->first.starts_with(path + "/")) {
+      ++counts.passed;
+    }
   }
   return counts;
 }
@@ -145,6 +149,11 @@ void read_go_report(const std::string& report, int status, TestProgram& program)
     program.outside = {.how = How::crash, .text = absl::StrCat("Its exit code is ", status, ".")};
   }
   for (ReportedTest& test : program.tests) test.ending = endings[test.name];
+  // Ginkgo prints its failures instead of logging them.
+  if (endings[name].how == How::assertion && endings[name].line == 0) {
+    program.output = report;
+    RE2::GlobalReplace(&program.output, R"(\x16.*\n)", "");
+  }
 }
 
 // A test passes even if all its subtests skip, so those count in its place.

@@ -25,7 +25,7 @@ struct TestEnding {
   std::string file{};
   std::int64_t line = 0;
   std::string text{};
-  // The innermost subtests of Go or Node. Both counts are 0 if a filter has matched none of them.
+  // The innermost subtests, or 1 and the skips in pytest and Catch2. Both are 0 if a filter matches none.
   std::optional<TestCounts> subtests{};
   // The size that search::kMomentsFile had when the failure arose. It is empty if nobody has seen that.
   std::optional<std::size_t> moment{};

@@ -91,7 +91,8 @@ void add_parts(const ClusterRun& run, std::size_t cluster, const AloneRun& alone
         requests[api].push_back(at);
     }
     parts.push_back({cluster, window.number, window.is_marked, legal_copies, alone.duration_ns,
-                     alone.exit_codes, faults_at(run.history, requests, spared, window.is_marked, tests)});
+                     alone.exit_codes, alone.ending.counts().skipped,
+                     faults_at(run.history, requests, spared, window.is_marked, tests)});
   }
 }
 
@@ -145,6 +146,7 @@ json::value TestFaults::to_json() const {
                                   {"duration_ns", part.duration_ns},
                                   {"exit_code", part.exit_codes.command},
                                   {"exit_code_of_runner", part.exit_codes.runner},
+                                  {"skipped_subtests", part.skipped_subtests},
                                   {"faults", faults::to_json(part.faults)}});
   return json::object{{"failure", as_utf8(failure)},
                       {"is_skipped", is_skipped},
@@ -167,6 +169,7 @@ TestFaults TestFaults::from_json(const json::value& value) {
                          number_at(part, "legal_copies"),
                          number_at(part, "duration_ns"),
                          {number_at<int>(part, "exit_code"), number_at<int>(part, "exit_code_of_runner")},
+                         number_at(part, "skipped_subtests"),
                          faults::faults_from_json(member(part, "faults"))});
   return out;
 }

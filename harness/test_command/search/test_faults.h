@@ -15,6 +15,7 @@ struct TestPart {
   std::int64_t legal_copies = 0;  // See ClusterRun.
   DurationNs duration_ns = 0;     // of the whole test
   ExitCodes exit_codes{};
+  std::int64_t skipped_subtests = 0;
   std::vector<faults::Fault> faults{};
 };
 

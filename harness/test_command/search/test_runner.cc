@@ -76,6 +76,9 @@ AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& fa
       from_ms(faults::kOutage_ms + faults::kWriteOutage_ms * std::max<std::int64_t>(1, std::ssize(faults)));
   AloneRun run = suite_.run_alone(*target.test, seed, plan, trunk);
   heed_exit_codes(target.part.exit_codes, run);
+  // A runner lets a test pass beside its skipped subtests.
+  if (run.ending.how == How::passed && run.ending.counts().skipped > target.part.skipped_subtests)
+    run.ending = {.how = How::skipped, .text = "More of its subtests skip than without faults."};
   return run;
 }
 

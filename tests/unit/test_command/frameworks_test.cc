@@ -90,6 +90,14 @@ TEST_CASE("Tests of Catch2 whose names differ only in case have their own ids, b
   CHECK(program.tests.at(2).selected == 1);
 }
 
+TEST_CASE("A skipped section of Catch2 counts beside one that passes") {
+  const TestProgram program = program_after(catch2_v3_framework(), "catch2_v3.xml", 0);
+  REQUIRE(endings_of(program) ==
+          Endings{{"skips", How::skipped}, {"partly skips", How::passed}, {"passes", How::passed}});
+  CHECK(program.tests.at(1).ending.counts().skipped == 1);
+  CHECK(program.tests.at(2).ending.counts().skipped == 0);
+}
+
 TEST_CASE("A panic of Go names its line and the error before it") {
   const TestProgram program = program_after(go_framework(), "go.txt", 2);
   REQUIRE(endings_of(program) == Endings{{"TestPasses", How::passed},
@@ -100,6 +108,14 @@ TEST_CASE("A panic of Go names its line and the error before it") {
   TestEnding crash = program.tests.back().ending;
   go_framework().explain_crash(stored_report("go_panic.txt"), crash);
   CHECK(crash.text == "shop_test.go:8: panic: closed. Before that, shop_test.go:7: no till");
+}
+
+TEST_CASE("A failure of Go without a line keeps what the program has printed") {
+  const TestProgram program = program_after(go_framework(), "go_ginkgo.txt", 1);
+  REQUIRE(endings_of(program) == Endings{{"TestShop", How::assertion}});
+  CHECK(program.output.find("[FAIL] shop [It] fails") != std::string::npos);
+  CHECK(program.output.find("--- FAIL") == std::string::npos);
+  CHECK(program_after(go_framework(), "go.txt", 2).output.empty());
 }
 
 TEST_CASE("An exit code that no test of Go explains is a failure outside the tests") {

@@ -15,11 +15,24 @@ const isAlone = !process.execArgv.includes('--test');
 const momentNow = () => statSync(join(dirname(report), 'moments'), {throwIfNoEntry: false})?.size ?? 0;
 /** @type {WeakMap<object, number>} */
 const moments = new WeakMap();
+/**
+ * A thrown string or number has no identity, so its latest throw counts.
+ * @type {Map<unknown, number>}
+ */
+const momentsOfPrimitives = new Map();
+const MAX_PRIMITIVES = 10000;
 
 /** @param {object} event */
 const tell = event => appendFileSync(report, `${JSON.stringify(event)}\n`);
 /** @param {Ending} result */
 const hasFailed = result => result.ending !== 'passed' && result.ending !== 'skipped';
+
+/** @param {unknown} value */
+function notePrimitive(value) {
+  momentsOfPrimitives.delete(value);
+  momentsOfPrimitives.set(value, momentNow());
+  if (momentsOfPrimitives.size > MAX_PRIMITIVES) momentsOfPrimitives.delete(momentsOfPrimitives.keys().next().value);
+}
 
 /** An error does not know when it arose, but the debugger sees each throw and each rejection. */
 function watchExceptions() {
@@ -27,10 +40,17 @@ function watchExceptions() {
   /** @type {any} */ (process)[Symbol.for('wavetank.thrown')] =
       (/** @type {object} */ error) => moments.has(error) || moments.set(error, momentNow());
   session.connect();
+  let taskQueues = '';
+  session.on('Debugger.scriptParsed', ({params}) => {
+    if (params.url === 'node:internal/process/task_queues') taskQueues = params.scriptId;
+  });
   session.on('Debugger.paused', ({params}) => {
-    const objectId = /** @type {any} */ (params.data)?.objectId;
+    const {objectId, type, value} = /** @type {any} */ (params.data) ?? {};
     const functionDeclaration = 'function() { globalThis.process?.[Symbol.for("wavetank.thrown")]?.(this); }';
     if (objectId) session.post('Runtime.callFunctionOn', {objectId, functionDeclaration, silent: true});
+    // Node's own queue only passes a rejection from one promise to the next.
+    const isPassedOn = params.callFrames[0]?.location.scriptId === taskQueues && momentsOfPrimitives.has(value);
+    if (type && !objectId && !isPassedOn) notePrimitive(value);
     session.post('Debugger.resume');
   });
   session.post('Debugger.enable');
@@ -43,7 +63,8 @@ function watchExceptions() {
  * @returns {number}
  */
 const momentOf = (error, depth = 0) =>
-  Math.min(moments.get(error) ?? momentNow(), error?.cause && depth < 8 ? momentOf(error.cause, depth + 1) : Infinity);
+  Math.min(moments.get(error) ?? momentsOfPrimitives.get(error) ?? momentNow(),
+      error?.cause && depth < 8 ? momentOf(error.cause, depth + 1) : Infinity);
 
 /**
  * Without the runner, such an error would end the process, unless the program has a handler of its own.
@@ -69,8 +90,9 @@ function failureOf(error, file) {
   if (error?.failureType === 'cancelledByParent') return {ending: 'hang', text};
   const line = Number(frame?.match(/:(\d+):\d+\)?$/)?.[1] ?? 0);
   if (!isAssertion && isFatal(error?.failureType)) return {ending: 'crash', file, line, text: `${error.failureType}: ${text}`};
+  const thrown = Object.hasOwn(error ?? {}, 'cause') ? error.cause : error;  // It may be undefined or null.
   // A test that gives up may name as the cause an error that it has swallowed long before.
-  const moment = frame !== undefined && frame === frames[0] ? moments.get(cause) ?? momentNow() : momentOf(cause);
+  const moment = frame !== undefined && frame === frames[0] ? moments.get(cause) ?? momentNow() : momentOf(thrown);
   return {ending: isAssertion || lacksResult ? 'assertion' : 'exception', file, line, text, moment};
 }
 

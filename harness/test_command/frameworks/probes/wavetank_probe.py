@@ -31,6 +31,7 @@ _last: list[tuple[pytest.Item, int]] = []  # The latest test, and the requests u
 # The exceptions of this test with their moments. An attribute would show in what a program makes of its exception.
 _exceptions: list[tuple[BaseException, int]] = []
 _MOST_EXCEPTIONS = 100
+_calls: list[str] = []  # The outcomes of this test and its subtests, unless they have failed.
 _repeated_items = 0  # A file that the command names twice has each of its tests twice.
 
 
@@ -132,6 +133,7 @@ def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any,
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, None]:
     file = item.nodeid.partition("::")[0]
+    _calls.clear()
     _tell_of(item, ending="unfinished")
     _access(b"/proc/wavetank/start/" + item.nodeid.encode(errors="replace")[:1000], os.F_OK)
     yield from _watch_requests(file)
@@ -191,7 +193,11 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     if report.failed:
         _tell_of(item, **(_failure(item, call.excinfo.value) if call.excinfo else {"ending": "assertion"}))
     elif report.skipped or call.when == "call":
-        _tell_of(item, ending="skipped" if report.skipped else "passed")
+        # Each subtest has a report, before that of its test.
+        _calls.append(report.outcome)
+        skips = _calls.count("skipped")
+        subtests = {"passed": 1, "skipped": skips} if 0 < skips < len(_calls) else None
+        _tell_of(item, ending="skipped" if report.skipped else "passed", subtests=subtests)
 
 
 def pytest_exception_interact(node: object, call: pytest.CallInfo[None]) -> None:
