@@ -181,6 +181,20 @@ class SearchLoop {
     settings_.tell(line, true);
   }
 
+  // The outages of calls have the last numbers but an earlier turn, so `first` does not stand for them.
+  std::string describe_untried(const Trial& first) const {
+    const auto is_of_call = [this](std::size_t number) {
+      return plan_.at(number).has(faults::Subject::call);
+    };
+    const std::set<std::size_t>& untried = sweep_.untried();
+    std::string sentence = absl::StrCat(counted(std::ssize(untried), "fault"), " of ", sweep_.required(),
+                                        " had no run, such as '", first.name(), "'.");
+    const auto outage = std::ranges::find_if(untried, is_of_call);
+    if (outage == untried.end() || outage == untried.begin()) return sentence;
+    return absl::StrCat(sentence, " They include ", std::ranges::count_if(untried, is_of_call),
+                        " of the outages of calls, such as '", plan_.at(*outage).name(), "'.");
+  }
+
   void conclude() {
     Summary& summary = state_.summary;
     if (state_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence &&
@@ -204,9 +218,7 @@ class SearchLoop {
     }
     if (sweep_.untried().empty() || is_ended_ || settings_.promises.allows_untried) return;
     const Trial first = plan_.at(*sweep_.untried().begin());
-    const std::string sentence =
-        absl::StrCat(counted(std::ssize(sweep_.untried()), "fault"), " of ", sweep_.required(),
-                     " had no run, such as '", first.name(), "'.");
+    const std::string sentence = describe_untried(first);
     if (settings_.is_interrupted()) return summary.doubts.push_back(sentence);
     const std::string advice =
         absl::StrCat(" Raise ", settings_.option("time"),

@@ -201,6 +201,27 @@ TEST_CASE("Under a time limit the outages of calls go before the cluster's point
   CHECK(numbers == (has_limit ? std::vector<std::size_t>{0, 2, 1} : std::vector<std::size_t>{0, 1, 2}));
 }
 
+TEST_CASE("A time that ends before or among the outages of calls names those that it leaves untried") {
+  Stub stub({"a"}, true);
+  stub.state.catalogue.listed.push_back(
+      {.kind = Kind::point, .stem = "inner", .point = "append.head.committed", .action = "crash"});
+  for (const char* const stem : {"outage of send", "outage of commit"})
+    stub.state.catalogue.outages.push_back(
+        {.faults = {{.kind = Kind::lost_requests, .stem = stem}}, .is_in_outage_stage = true});
+  stub.settings.time_ns = kMinute_ns;
+  const auto [runs, words] = GENERATE(table<std::size_t, std::string>(
+      {{1,
+        "3 faults of 4 had no run, such as 'inner #1'. They include 2 of the outages of calls, such as "
+        "'outage of send #1'. Raise"},
+       {2, "They include 1 of the outages of calls, such as 'outage of commit #1'. Raise"},
+       {3, "1 fault of 4 had no run, such as 'inner #1'. Raise"}}));
+  stub.verdict = [&stub, last = runs](const Job&) {
+    if (stub.played.size() == last) stub.settings.began -= std::chrono::minutes(1);
+    return Outcome();
+  };
+  CHECK_THAT(stub.search().limits.at(0), Catch::Contains(words));
+}
+
 TEST_CASE("A failure is announced once, and in real time counts when the time ends before its repeats") {
   const Stub stub({"a", "b"}, false);
   const Plan plan = Plan::make(stub.state.catalogue, {}).value();
