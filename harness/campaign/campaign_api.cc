@@ -254,8 +254,8 @@ class CampaignCall {
     for (const std::string& text : search::texts_at(details, "warnings")) {
       note(text);
       if (campaign_.cluster.strict) return add("strict", text);
-      if (shared_->printed_warnings.size() < kMostNotes && shared_->printed_warnings.insert(text).second)
-        warn(text);
+      std::set<std::string>& printed = shared_->printed_process_warnings;
+      if (printed.size() < kMostNotes && printed.insert(text).second) warn(text);
     }
     if (outcome.verdict.known_defect.empty()) return;
     has_known_defect_ = true;

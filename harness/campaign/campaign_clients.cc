@@ -96,13 +96,18 @@ class ClientCalls {
     const std::string wanted = std::exchange(client_.name_, {});
     ClientSettings settings = client_settings(arguments...);
     const std::string& kind = settings.kind;
-    cluster()->longest_timeout = std::max(cluster()->longest_timeout.load(), settings.longest_timeout);
     const std::string name = client_.run_ != nullptr ? client_.run_->name_client(wanted)
                                                      : absl::StrCat(kind.substr(kind.rfind('_') + 1), " ",
                                                                     ++cluster()->client_count);
+    cluster()->raised_timeouts.add_client(name, settings.longest_timeout);
     // A producer that could not begin is refused whatever it does.
-    execute(settings.constructor, name,
-            {{"do", "add_client"}, {"name", name}, {kind, std::move(settings.fields)}});
+    try {
+      execute(settings.constructor, name,
+              {{"do", "add_client"}, {"name", name}, {kind, std::move(settings.fields)}});
+    } catch (...) {
+      cluster()->raised_timeouts.end_client(name);
+      throw;
+    }
     client_.name_ = name;
   }
 
@@ -114,9 +119,11 @@ class ClientCalls {
         " returned no records because it failed, and the program did not call error().";
     if (client_.run_ != nullptr) {
       if (is_unchecked) client_.run_->note_failure("poll.unchecked", sentence);
+      cluster()->raised_timeouts.end_client(client_.name_);
       return client_.run_->remove_client(client_.name_);
     }
     try {
+      cluster()->raised_timeouts.end_client(client_.name_);
       if (is_unchecked)
         cluster()->warn("poll.unchecked", sentence + " The error was " + client_.error_ + ".");
       call_cluster(wt::cluster::parse_answer(wt::harness::kClientLeavesNote));
@@ -153,7 +160,7 @@ class ClientCalls {
     json::object fields;
     fields["partial"] = true;
     // A poll must outlast the session of a member that has died.
-    if (const Duration wait = 2 * cluster()->longest_timeout.load(); wait > kUsualWait)
+    if (const Duration wait = 2 * cluster()->raised_timeouts.longest(); wait > kUsualWait)
       fields["wait_ms"] = wait / std::chrono::milliseconds(1);
     const std::optional<json::object> answer = call(which, "poll", std::move(fields));
     if (!answer) return std::nullopt;

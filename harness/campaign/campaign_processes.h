@@ -38,7 +38,8 @@ class SharedProcesses {
   void clear_snapshots();
 
   RunTally tally;
-  std::set<std::string> printed_warnings;
+  std::set<std::string> printed_cluster_warnings;
+  std::set<std::string> printed_process_warnings;
   std::set<std::uint64_t> compared_commands;          // A run with these has been played twice.
   bool has_oracle = false;                            // The oracle needs the whole recording of each run.
   bool has_processes = false;                         // Any failure of such a program needs its recording.

@@ -48,7 +48,7 @@ RunImpl::RunImpl(const Options& options, TimePoint date, search::Script script, 
       began_(cluster_.now()),
       last_call_(began_) {
   detail::ClusterImpl::of(cluster_).is_campaign_run = true;
-  detail::ClusterImpl::of(cluster_).session().share_printed_warnings(shared_.printed_warnings);
+  detail::ClusterImpl::of(cluster_).session().share_printed_warnings(shared_.printed_cluster_warnings);
   if (options.recording.where != Recording::Where::off)
     taps_.emplace(detail::ClusterImpl::of(cluster_).session().simulated(), has_faults() ? SIZE_MAX : 0);
 }
@@ -193,7 +193,7 @@ void RunImpl::judge_broker() {
   if (detail::ClusterImpl::of(cluster_).has_given_empty_address && !has_connections_)
     played_.remarks.notes.emplace(kNoAddressNote);
   if (played_.failure.empty() && played_.remarks.cut == wt::harness::process::Cut::none)
-    judge_->judge(played_, detail::ClusterImpl::of(cluster_).longest_timeout.load().count());
+    judge_->judge(played_, detail::ClusterImpl::of(cluster_).raised_timeouts.longest().count());
   judge_.reset();
 }
 
@@ -252,7 +252,7 @@ void RunImpl::heal() {
   for (const int broker : drops_requests ? cluster_.brokers() : std::vector<int>())
     cluster_.execute(json::serialize(json::object{{"do", "close_port"}, {"broker", broker}}));
   const TimePoint limit =
-      cluster_.now() + kPatience + detail::ClusterImpl::of(cluster_).longest_timeout.load();
+      cluster_.now() + kPatience + detail::ClusterImpl::of(cluster_).raised_timeouts.longest();
   for (;;) {
     bring_back();
     const std::string obstacle = find_obstacle();

@@ -204,7 +204,8 @@ std::string ServicePlayer::own_folder() const {
 }
 
 void ServicePlayer::load_input(wavetank::Cluster& cluster) const {
-  wavetank::detail::ClusterImpl::of(cluster).session().share_printed_warnings(shared_->printed_warnings);
+  wavetank::detail::ClusterImpl::of(cluster).session().share_printed_warnings(
+      shared_->printed_cluster_warnings);
   // The new topics need a moment to get their leaders.
   cluster.advance(std::chrono::milliseconds(500));
   for (const std::string& file : setup_.input) cluster.load(file, {true});

@@ -1,6 +1,7 @@
 // Cluster of the public interface.
 #include <cstdio>
 
+#include "harness/check/traffic/json_access.h"
 #include "harness/core/control/counterparts.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/replay_session.h"
@@ -181,6 +182,7 @@ void Cluster::clear(const std::string& topic) {
 void Cluster::reset() {
   const auto impl = impl_;
   impl->tell(call("reset"));
+  impl->raised_timeouts.forget_ended_clients();
 }
 
 void Cluster::any_faults() {
@@ -447,10 +449,23 @@ void Cluster::reset_connection(std::uint64_t connection) {
 
 // --- JSON ---
 
+namespace {
+
+// The first condition spares other requests a second parse.
+bool is_reset(std::string_view request) {
+  return request.find("reset") != std::string_view::npos &&
+         wt::harness::json_access::text_at(wt::harness::traffic::parse_or_null(std::string(request)), "do") ==
+             "reset";
+}
+
+}  // namespace
+
 std::string Cluster::execute(std::string_view request) {
   const auto impl = impl_;
   impl->check_callable(true);
-  return wt::harness::with_counterpart(request, impl->session().execute(std::string(request)));
+  std::string response = impl->session().execute(std::string(request));
+  if (is_reset(request) && wt::cluster::is_result(response)) impl->raised_timeouts.forget_ended_clients();
+  return wt::harness::with_counterpart(request, std::move(response));
 }
 
 std::string Cluster::query(std::string_view request) const {

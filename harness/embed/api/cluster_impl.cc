@@ -196,7 +196,7 @@ std::string ClusterImpl::execute_for_client(const json::object& request) {
   // It outlasts the clients' own timeouts, so that the program gets their errors.
   constexpr wt::DurationNs kPatience_ns = 5 * wt::kMinute_ns;
   // A call may wait for each broker in turn, and then for its last request.
-  const wt::DurationNs longer_ns = (2 + options_.brokers) * longest_timeout.load().count();
+  const wt::DurationNs longer_ns = (2 + options_.brokers) * raised_timeouts.longest().count();
   check_callable(true);
   if (options_.clock != Clock::frozen)
     return session_->execute(request_text(request), kPatience_ns + longer_ns);

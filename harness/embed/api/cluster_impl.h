@@ -4,6 +4,7 @@
 
 #include <atomic>
 
+#include "harness/embed/api/raised_timeouts.h"
 #include "harness/host/session/session.h"
 #include "sim/cluster/descriptions.h"
 #include "sim/cluster/json_fields.h"
@@ -71,8 +72,7 @@ class ClusterImpl {
   std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;
   std::atomic<int> client_count = 0;
-  // The longest one that the options of a simulated client have raised. Any client may have to outwait it.
-  std::atomic<Duration> longest_timeout = Duration(0);
+  RaisedTimeouts raised_timeouts;
 
  private:
   Options options_;

@@ -2,12 +2,14 @@
 #include <unistd.h>
 
 #include <array>
+#include <chrono>
 #include <cstdio>
 #include <functional>
 #include <string>
 
 #include "tests/catch.h"
 #include "wavetank/campaign.h"
+#include "wavetank/process.h"
 
 namespace campaign_warnings_posix_test {
 namespace {
@@ -30,20 +32,40 @@ std::string standard_error_of(const std::function<void()>& action) {
   return text;
 }
 
-void reads_across_protocols(sim::Run& run) {
-  run.cluster().create_topic("orders");
-  sim::Producer shop(run, "shop");
-  run.expect(shop.begin() && shop.send("orders", "tea") && shop.abort(), "aborted");
-  sim::PulsarConsumer(run, "orders", "audit").poll();
+std::function<void(sim::Run&)> reads_across_protocols(const std::string& topic) {
+  return [topic](sim::Run& run) {
+    run.cluster().create_topic(topic);
+    sim::Producer shop(run, "shop");
+    run.expect(shop.begin() && shop.send(topic, "tea") && shop.abort(), "aborted");
+    sim::PulsarConsumer(run, topic, "audit").poll();
+  };
 }
 
 }  // namespace
 
 TEST_CASE("A campaign prints a warning of its clusters once") {
   const sim::Campaign campaign{.print_progress = false};
-  const auto play = [&campaign] { (void)campaign.run_with(reads_across_protocols, {}); };
+  const auto play = [&campaign] { (void)campaign.run_with(reads_across_protocols("orders"), {}); };
   CHECK_THAT(standard_error_of(play), Catch::Contains("wavetank: warning: A Pulsar subscription"));
   CHECK(standard_error_of(play).empty());
 }
+
+#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__))
+TEST_CASE("Many warnings of a campaign's clusters hide none of its processes") {
+  const sim::Campaign campaign{.explain = false, .print_progress = false};
+  const auto shares_port = [](sim::Run& run) {
+    const std::string listens = "import socket, time; kept = socket.create_server(('', 7000)); time.sleep(9)";
+    const sim::Process shop(run, "shop", {"python3", "-I", "-S", "-c", listens});
+    run.cluster().advance(std::chrono::seconds(1));
+    (void)sim::Process(run, "till", {"python3", "-I", "-S", "-c", listens}, {.restarts = false}).wait();
+  };
+  const std::string printed = standard_error_of([&] {
+    for (int number = 1; number <= 50; ++number)
+      (void)campaign.run_with(reads_across_protocols("orders" + std::to_string(number)), {});
+    (void)campaign.run_with(shares_port, {});
+  });
+  CHECK_THAT(printed, Catch::Contains("orders50-0") && Catch::Contains("cannot listen on"));
+}
+#endif
 
 }  // namespace campaign_warnings_posix_test

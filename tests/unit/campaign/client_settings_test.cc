@@ -144,6 +144,19 @@ TEST_CASE("A frozen clock advances for a long timeout") {
   CHECK(shop.error() == "REQUEST_TIMED_OUT");
 }
 
+TEST_CASE("A reset forgets the timeouts of the clients that have ended") {
+  const bool has_ended = GENERATE(false, true);
+  const bool uses_json = GENERATE(false, true);
+  wavetank::Cluster cluster({.clock = wavetank::Clock::virtual_time, .topics = {{"orders", {}}}});
+  std::optional<sim::Producer> shop;
+  shop.emplace(cluster, sim::ProducerOptions{.request_timeout = seconds(70)});
+  if (has_ended) shop.reset();
+  uses_json ? static_cast<void>(cluster.execute(R"({"do":"reset"})")) : cluster.reset();
+  cluster.on("kafka.request.received").api("JoinGroup").drop_request();
+  sim::Consumer billing(cluster, "billing", {"orders"});
+  CHECK(seconds_of(cluster, [&] { CHECK_FALSE(billing.try_poll()); }) == (has_ended ? 30 : 140));
+}
+
 TEST_CASE("A timeout that cannot have its effect is refused") {
   const auto refusal = [](const std::function<void(sim::Run&)>& program) {
     return play(program).failures.at(0).what;
