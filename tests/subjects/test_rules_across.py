@@ -66,6 +66,14 @@ class PulsarRules(RuleTest):
                 self.admin("POST", f"namespaces/public/{rule}/{rule}", value)
                 self.assert_warns(rule, lambda act=act, topic=topic: act(topic))
 
+    def test_a_backlog_quota_warns_after_a_failover_without_pulsar_clients(self):
+        self.serve("--topic", "t", brokers=3)
+        self.subscribe("t").close()
+        self.write("t")
+        self.admin("POST", NAMESPACE + "backlogQuota", {"limitSize": 10, "policy": "producer_exception"})
+        self.command("crash_broker", broker=self.control("topics/t/partitions/0")["leader"])
+        self.assert_warns("backlogQuota", lambda: self.write("t"))
+
     def test_a_policy_that_stops_nobody_raises_no_warning(self):
         self.serve("--topic", "t")
         self.admin("POST", NAMESPACE + "maxProducersPerTopic", 2)

@@ -8,6 +8,7 @@
 #include "sim/pulsar/border/rules.h"
 #include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/topics/positions.h"
+#include "sim/pulsar/topics/topic_name.h"
 
 namespace wt::pulsar {
 namespace {
@@ -34,6 +35,12 @@ std::string_view rule_of(AccessMode mode) {
       return "ExclusiveWithFencing";
   }
   return "Exclusive";
+}
+
+std::string pulsar_name(const controller::MetadataImage& image, const broker::PartitionIdentity& identity) {
+  const controller::TopicState* const topic = image.topic(identity.topic_id);
+  const std::string name = full_name(identity.topic);
+  return topic == nullptr || is_single(*topic) ? name : controller::partition_name(name, identity.index);
 }
 
 bool is_beyond(std::int64_t count, std::int64_t limit) {
@@ -144,9 +151,9 @@ void KafkaClientWatch::note_produce(broker::Partition& partition,
   const auto blocks = [](const BacklogQuota& quota) { return quota.is_set() && !quota.evicts(); };
   if ((blocks(limits.size) || blocks(limits.age)) && !state->is_reading_backlog &&
       border_.wants_warning("backlogQuota", reach_of("backlogQuota"))) {
-    TopicPtr topic = topics_.loaded(partition.identity().topic_id, partition.identity().index);
-    state->is_reading_backlog = topic != nullptr;
-    if (topic != nullptr) broker_.process().spawn(check_backlog(std::move(topic), state, records.bytes));
+    state->is_reading_backlog = true;
+    broker_.process().spawn(check_backlog(pulsar_name(broker_.image(), partition.identity()), state,
+                                          records.bytes, partition.log_end_offset()));
   }
   if (state->enforces_schemas && !state->is_reading_schemas &&
       border_.wants_warning("schemaValidationEnforced", reach_of("schemaValidationEnforced"))) {
@@ -173,17 +180,27 @@ void KafkaClientWatch::check_producers(const broker::Partition& partition, const
     warn("maxProducersPerTopic", identity.topic, kWrites, " as one producer too many");
 }
 
-// The batch that fills the quota would have passed for a Pulsar producer too.
-Task<void> KafkaClientWatch::check_backlog(TopicPtr topic, WatchedPtr state, std::int64_t added_bytes) {
+// The batch that fills the quota would have passed for a Pulsar producer too. A new leader knows the
+// subscriptions only once it has opened the topic, which its next check of the quota would do anyway.
+Task<void> KafkaClientWatch::check_backlog(std::string name, WatchedPtr state, std::int64_t added_bytes,
+                                           std::int64_t end_offset) {
+  const TopicOrRefusal opened = co_await topics_.open(std::move(name), false);
+  if (!std::holds_alternative<TopicPtr>(opened)) {
+    state->is_reading_backlog = false;
+    co_return;
+  }
+  const TopicPtr topic = std::get<TopicPtr>(opened);
+  const std::shared_ptr<broker::Partition> partition = topic->shared_partition();
   const TopicLimits& limits = state->limits;
   const std::int64_t first = topic->first_unacked();
-  const std::int64_t backlog_bytes =
-      co_await bytes_behind(broker_.process(), topic->shared_partition(), first);
+  const std::int64_t backlog_bytes = co_await bytes_behind(broker_.process(), partition, first);
+  const std::int64_t later_bytes = partition->readable_bytes(end_offset, partition->log_end_offset());
   const bool is_too_old = co_await topic->exceeds_age();
   state->is_reading_backlog = false;
-  const bool is_too_large = limits.size.is_set() && backlog_bytes - added_bytes >= limits.size.limit;
+  const bool is_too_large =
+      limits.size.is_set() && backlog_bytes - later_bytes - added_bytes >= limits.size.limit;
   if ((is_too_large && !limits.size.evicts()) || (is_too_old && !limits.age.evicts()))
-    warn("backlogQuota", topic->shared_partition()->identity().topic, kWrites, " beyond its backlog quota");
+    warn("backlogQuota", partition->identity().topic, kWrites, " beyond its backlog quota");
 }
 
 Task<void> KafkaClientWatch::check_schemas(std::string topic, WatchedPtr state) {

@@ -44,7 +44,8 @@ class KafkaClientWatch final : public ProcessPart,
   WatchedPtr watched(broker::Partition& partition);
   bool has_only_defaults(const broker::Partition& partition) const;
   void check_producers(const broker::Partition& partition, const TopicLimits& limits);
-  Task<void> check_backlog(TopicPtr topic, WatchedPtr state, std::int64_t added_bytes);
+  Task<void> check_backlog(std::string name, WatchedPtr state, std::int64_t added_bytes,
+                           std::int64_t end_offset);
   Task<void> check_schemas(std::string topic, WatchedPtr state);
   void warn(std::string_view rule, const std::string& topic, const char* action, const char* predicate);
 
