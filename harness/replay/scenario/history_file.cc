@@ -85,6 +85,7 @@ class EventReader {
     for (const auto& [what, open] : received_) {
       if (open.acknowledgements > 0) out_.ambiguous.insert(clients::AnomalyKind::undone);
     }
+    if (out_.audit.follows_kop) find_unknown_producers();
     spread();
     for (const std::uint32_t reader : out_.read_all) {
       const History::Client& known = out_.history.clients[reader];
@@ -384,6 +385,16 @@ class EventReader {
       return fields.fail(std::string(message_of(known)));
     out_.audit.follows_kop = interop == "kop";
   }
+  // A receipt has an offset or a message id, and only Kafka has transactional ids.
+  void find_unknown_producers() {
+    for (const History::Write& write : out_.history.writes) {
+      if (write.transaction != 0 && !told_.contains({write.client, "transactional_id"}))
+        out_.unknown_producers.insert(write.client);
+    }
+    for (const History::Write& write : out_.history.writes) {
+      if (write.fate == Fate::done) out_.unknown_producers.erase(write.client);
+    }
+  }
   void describe(Fields& fields) {
     const std::string name = fields.text("topic");
     if (fields.flag("compacted", false)) out_.audit.compacted.insert(name);
@@ -482,6 +493,39 @@ clients::Findings check_with_each_reader(const History& history, const WrittenHi
   return found;
 }
 
+std::vector<clients::Anomaly> find_anomalies(const WrittenHistory& written,
+                                             std::set<clients::AnomalyKind>& ambiguous) {
+  const clients::Findings found = check_with_each_reader(written.history, written);
+  for (const clients::AnomalyKind kind : found.ambiguous()) ambiguous.insert(kind);
+  std::vector<clients::Anomaly> all = found.anomalies();
+  if (all.empty()) return all;
+  std::vector<clients::Anomaly> unexplained = all;
+  const auto zombie = blame_zombies(written.history, {}, all.front().what, [&](const History& rest) {
+    unexplained = check_with_each_reader(rest, written).anomalies();
+    return unexplained.empty();
+  });
+  if (!zombie) return unexplained;
+  all.insert(all.begin(), *zombie);
+  return all;
+}
+
+// Returns the anomalies that both readings of a history have. The kinds of the others become ambiguous.
+std::vector<clients::Anomaly> keep_common(const std::vector<clients::Anomaly>& one,
+                                          const std::vector<clients::Anomaly>& other,
+                                          std::set<clients::AnomalyKind>& ambiguous) {
+  std::vector<clients::Anomaly> common;
+  for (const clients::Anomaly& anomaly : one) {
+    if (std::ranges::count(other, anomaly.what, &clients::Anomaly::what) > 0) common.push_back(anomaly);
+  }
+  for (const auto* reading : {&one, &other}) {
+    for (const clients::Anomaly& anomaly : *reading) {
+      if (std::ranges::count(common, anomaly.kind, &clients::Anomaly::kind) == 0)
+        ambiguous.insert(anomaly.kind);
+    }
+  }
+  return common;
+}
+
 }  // namespace
 
 StatusOr<WrittenHistory> read_history(std::istream& input) {
@@ -507,20 +551,14 @@ StatusOr<WrittenHistory> read_history(std::istream& input) {
 
 std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written,
                                            std::set<clients::AnomalyKind>* ambiguous) {
-  const clients::Findings found = check_with_each_reader(written.history, written);
-  if (ambiguous != nullptr) {
-    *ambiguous = found.ambiguous();
-    ambiguous->insert(written.ambiguous.begin(), written.ambiguous.end());
+  std::set<clients::AnomalyKind> open = written.ambiguous;
+  std::vector<clients::Anomaly> all = find_anomalies(written, open);
+  if (!written.unknown_producers.empty()) {
+    WrittenHistory other = written;
+    for (const std::uint32_t who : written.unknown_producers) other.history.clients[who].publishes = true;
+    all = keep_common(all, find_anomalies(other, open), open);
   }
-  std::vector<clients::Anomaly> all = found.anomalies();
-  if (all.empty()) return all;
-  std::vector<clients::Anomaly> unexplained = all;
-  const auto zombie = blame_zombies(written.history, {}, all.front().what, [&](const History& rest) {
-    unexplained = check_with_each_reader(rest, written).anomalies();
-    return unexplained.empty();
-  });
-  if (!zombie) return unexplained;
-  all.insert(all.begin(), *zombie);
+  if (ambiguous != nullptr) *ambiguous = std::move(open);
   return all;
 }
 

@@ -60,6 +60,33 @@ TEST_CASE("a history file can say that its cluster follows KoP") {
   CHECK(judged(R"({"event":"cluster","interop":"ksn"})") == "1: 'interop' is unified or kop, not 'ksn'.");
 }
 
+TEST_CASE("under KoP, a producer without a receipt may be of either protocol") {
+  const std::string kop = "{\"event\":\"cluster\",\"interop\":\"kop\"}\n";
+  const std::string aborted = kop + told("send", "shop", "a", kInTransaction) + transaction("aborted");
+  const std::string by_kafka = R"({"event":"client","client":"audit","isolation":"read_committed"})"
+                               "\n" +
+                               read("a", 0);
+  const std::string by_pulsar = R"({"event":"subscribe","client":"mail","topic":"orders","subscription":"s"})"
+                                "\n" +
+                                told("received", "mail", "a", R"(,"partition":0,"ledger":1,"entry":0)");
+  for (const std::string& reader : {by_kafka, by_pulsar}) {
+    std::istringstream input(aborted + reader);
+    std::set<clients::AnomalyKind> ambiguous;
+    CHECK(anomalies_of(read_history(input).value(), &ambiguous).empty());
+    CHECK(ambiguous == std::set{clients::AnomalyKind::aborted_read});
+  }
+  CHECK(judged(aborted + by_kafka + read("b", 1)) == "unsent ");
+
+  const std::string kafkas =
+      R"({"event":"client","client":"shop","transactional_id":"t","transaction_version":1})"
+      "\n";
+  CHECK(judged(kafkas + aborted + by_kafka) == "aborted-read ");
+  CHECK(judged(kafkas + aborted + by_pulsar).empty());
+  const std::string pulsars = told("sent", "shop", "b", R"(,"partition":0,"ledger":1,"entry":1)");
+  CHECK(judged(aborted + pulsars + by_kafka).empty());
+  CHECK(judged(aborted + pulsars + by_pulsar) == "aborted-read ");
+}
+
 TEST_CASE("a history of real clients is judged") {
   CHECK(judged("") == "1: The history has no event.");
   CHECK(judged(sent("a", 0) + kAudit + read("a", 0)).empty());
