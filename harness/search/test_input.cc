@@ -57,6 +57,23 @@ StatusOr<std::string> input_of_test(const std::string& dump, const History& hist
   return input;
 }
 
+// A dump has only committed records, so no run would show what the service does with the others.
+void doubt_missing_aborts(const TestInput& input, const Baseline& baseline, Summary& summary) {
+  for (const auto& [topic, by_pulsar] : input.visible_aborts) {
+    const auto gets_them = [&, &name = topic, of_pulsar = by_pulsar](const ClientRequest& one) {
+      return one.reads() && one.pulsar != of_pulsar && std::ranges::count(one.topics, name) > 0 &&
+             baseline.roles.is_service(one);
+    };
+    if (std::ranges::none_of(baseline.first().requests, gets_them) ||
+        baseline.promises.allows(VerdictKind::aborted_read, topic))
+      continue;
+    summary.doubts.push_back(absl::StrCat(
+        "The test has aborted a ", by_pulsar ? "Pulsar" : "Kafka", " transaction in ", topic,
+        ", whose records the runs lack. With interop=kop, the service's ", by_pulsar ? "Kafka" : "Pulsar",
+        " consumer would get them. Run the test with --test, or add --allow aborted-read:", topic, "."));
+  }
+}
+
 }  // namespace
 
 std::optional<SearchError> take_test_input(const RealTimeRunner& runner, TestInput& input) {
@@ -73,6 +90,7 @@ std::optional<SearchError> take_test_input(const RealTimeRunner& runner, TestInp
     if (activity.service && activity.writes)
       input.counts[activity.topic] = committed_count(*history, activity.topic);
   }
+  input.visible_aborts = history->visible_aborts;
   input.has_own_cluster = runner.clusters().back() != 0;
   return std::nullopt;
 }
@@ -80,6 +98,7 @@ std::optional<SearchError> take_test_input(const RealTimeRunner& runner, TestInp
 void describe_test_input(const TestInput& input, const Baseline& baseline, Summary& summary) {
   if (input.path.empty()) return;
   summary.roles.emplace_back("test      It ran once, in real time, and its assertions have seen no fault.");
+  doubt_missing_aborts(input, baseline, summary);
   if (input.had_services)
     summary.warnings.emplace_back(
         "The services ran once outside the simulation, where their changes were real.");

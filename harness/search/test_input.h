@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "harness/search/real_time_runner.h"
@@ -11,6 +12,7 @@ namespace wt::harness::search {
 struct TestInput {
   std::string path;                           // It is empty if there was no test.
   std::map<std::string, std::size_t> counts;  // The service's records in the test's run, by topic.
+  std::set<std::pair<std::string, bool>> visible_aborts;  // as in History
   bool has_own_cluster = false;
   bool had_services = false;
 };

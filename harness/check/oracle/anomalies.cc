@@ -25,6 +25,13 @@ std::string partition_name(const RecordPosition& at) {
   return absl::StrCat(at.topic, "-", at.partition);
 }
 
+Anomaly aborted_read(const ClientRequest& reader, const WrittenRecord& record, const char* cause) {
+  return {clients::AnomalyKind::aborted_read,
+          absl::StrCat(client_of(reader), " has read ", value_in_quotes(record), " in ",
+                       partition_name(record.at), ", which belongs to an aborted transaction. ", cause),
+          record.at.topic};
+}
+
 // What the members of one group have fetched from one partition.
 struct GroupReads {
   std::set<std::int64_t> offsets;
@@ -42,17 +49,17 @@ std::optional<Anomaly> find_aborted_read(const History& history, const ReaderFil
   }
   for (const Delivery& delivery : history.deliveries) {
     const ClientRequest& fetch = history.requests[delivery.request];
+    if (delivery.aborted_record && is_judged(fetch, delivery.at.topic))
+      return aborted_read(fetch, *delivery.aborted_record,
+                          fetch.pulsar ? "With interop=kop, a Pulsar consumer ignores Kafka's transactions."
+                                       : "With interop=kop, a Kafka consumer ignores Pulsar's transactions.");
     // With read_committed, aborted records are on the wire too, but the client library drops them.
     const auto found = fetch.read_uncommitted ? aborted.find(delivery.at) : aborted.end();
     // After a loss, a new leader gives the same offset to another record.
     if (found == aborted.end() || found->second->request >= delivery.next_request ||
         !is_judged(fetch, delivery.at.topic))
       continue;
-    return Anomaly{clients::AnomalyKind::aborted_read,
-                   client_of(fetch) + " has read " + value_in_quotes(*found->second) + " in " +
-                       partition_name(delivery.at) +
-                       ", which belongs to an aborted transaction. It reads with read_uncommitted.",
-                   delivery.at.topic};
+    return aborted_read(fetch, *found->second, "It reads with read_uncommitted.");
   }
   return std::nullopt;
 }

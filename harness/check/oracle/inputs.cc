@@ -101,7 +101,9 @@ class InputReader {
   void add_delivery(const Delivery& delivery) {
     const ClientRequest& request = history_.requests[delivery.request];
     const RecordPosition& at = delivery.at;
-    if (aborted_.contains(at) || !sides_.is_service(request, at.topic)) return;
+    // The position of a Pulsar delivery is no offset.
+    const bool is_aborted = delivery.aborted_record || (!request.pulsar && aborted_.contains(at));
+    if (is_aborted || !sides_.is_service(request, at.topic)) return;
     InputProgress& input = inputs_[at.topic];
     Topic& topic = topics_[at.topic];
     const std::string group = group_of(request, at.topic);

@@ -102,6 +102,8 @@ struct Delivery {
   // Only the requests from this index on can be a reaction to the record. Times cannot tell that, because a
   // waiting Fetch gets its response at the instant of the Produce.
   std::size_t next_request = 0;
+  // With interop=kop, it is set if the other protocol has written the record, and aborted its transaction.
+  std::shared_ptr<const WrittenRecord> aborted_record{};
 };
 
 // An offset that a coordinator accepted.
@@ -186,6 +188,8 @@ struct History {
   std::set<std::string> blocked_topics;  // An open Pulsar transaction hides their later messages at the end.
   std::set<std::string> topics;          // those that exist at the end
   std::set<std::string> compacted_topics;
+  // With interop=kop, the topics with an aborted transaction, and whether that was Pulsar's.
+  std::set<std::pair<std::string, bool>> visible_aborts;
   std::map<std::string, int> unsupported_versions;  // by the API whose request a broker has refused for it
   std::map<std::uint64_t, std::string> software;    // the client library's name and version, by connection
   std::map<int, ClientProcess> processes;

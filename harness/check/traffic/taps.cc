@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/check/traffic/stored_records.h"
+#include "sim/broker/border.h"
 #include "sim/config/rows.h"
 #include "sim/config/values.h"
 #include "sim/controller/configs.h"
@@ -30,6 +31,7 @@ Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
     : simulated_(simulated), planned_rules_(planned_rules) {
   simulated_.cluster().controls().watcher = &kafka_;
   simulated_.kernel().trace().observe(this);
+  if (simulated_.cluster().border().is_kop()) foreign_transactions_.emplace(simulated_.kernel(), history_);
 }
 
 // A request passes its fault point in the same step in which a tap sees it or its result.
@@ -64,6 +66,8 @@ History& Taps::stop() {
   Kernel& kernel = simulated_.kernel();
   kernel.trace().unobserve(this);
   simulated_.cluster().controls().watcher = nullptr;
+  if (foreign_transactions_) foreign_transactions_->finish();
+  foreign_transactions_.reset();
   history_.end_ns = kernel.now() - kernel.epoch();
   history_.wall_start_ns = kernel.epoch();
   history_.wall_end_ns = kernel.now();

@@ -1,6 +1,7 @@
 // Writes the history of a cluster while it runs or is replayed.
 #pragma once
 
+#include "harness/check/traffic/foreign_transactions.h"
 #include "harness/check/traffic/kafka_tap.h"
 #include "harness/check/traffic/pulsar_tap.h"
 
@@ -34,6 +35,7 @@ class Taps final : private TraceObserver {
   History history_;
   KafkaTap kafka_{simulated_.cluster(), history_};
   PulsarTap pulsar_{simulated_, history_};
+  std::optional<ForeignTransactions> foreign_transactions_;
   bool is_stopped_ = false;
 };
 

@@ -21,23 +21,8 @@ bool is_from_pulsar(const formats::EntryHeader& header) {
   return header.kind == formats::PayloadKind::kPulsarEntry;
 }
 
-// Visits the records as a Kafka consumer gets them.
-template <class Visit>
-void visit_records(const formats::Entry& entry, const Visit& visit) {
-  traffic::visit_batch(
-      flatten(formats::project_kafka(entry)), formats::ValidationOptions().content_limit_bytes,
-      [&visit](const formats::BatchHeader&, const formats::RecordView& record) { visit(record); });
-}
-
-bool is_commit_marker(const formats::Entry& entry) {
-  if (is_from_pulsar(entry.header)) return broker::is_pulsar_commit(entry);
-  bool commits = false;
-  visit_records(entry, [&commits](const formats::RecordView& record) {
-    const auto marker = formats::parse_control_record(record);
-    commits = marker.ok() && marker->type == formats::kControlCommit;
-  });
-  return commits;
-}
+using traffic::is_commit_marker;
+using traffic::visit_records;
 
 bool is_opaque_entry(const formats::Entry& entry) {
   if (!is_from_pulsar(entry.header)) return false;

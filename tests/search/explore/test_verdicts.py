@@ -92,6 +92,24 @@ class PulsarDeploys(Search):
         self.assertEqual(again["known_defect"], "")
 
 
+class AcrossProtocols(Search):
+    def search(self, interop: str, *words: str, code: int = 0) -> str:
+        return self.explore("pulsar", "--topic", "orders", "--set", f"interop={interop}",
+                            "--only=client.py: SIGTERM after SEND #2", *words, code=code, loads=False)
+
+    def test_a_pulsar_service_that_gets_an_aborted_kafka_record_does_not_pass(self) -> None:
+        report = self.search("kop", "--test", self.command("shop-cancels"), code=11)
+        self.assertIn("has read 'cancelled' in orders-0", report)
+        self.search("unified", "--test", self.command("shop-cancels"))
+        self.search("kop", "--test", self.command("shop"))
+
+    def test_an_input_that_lacks_the_aborted_records_of_the_test_is_no_pass(self) -> None:
+        shop = ["--", *shlex.split(self.command("shop-cancels"))]
+        self.assertIn("aborted a Kafka transaction in orders", self.search("kop", *shop, code=11))
+        self.search("kop", "--allow", "aborted-read:orders", *shop)
+        self.search("unified", *shop)
+
+
 class Evidence(Taxer):
     def test_only_a_checkpoint_that_is_looked_for_excuses_a_replay(self):
         kill = [f"kill after {WRITE} #3"]

@@ -123,6 +123,22 @@ def bill_with_pulsar():
     client.close()
 
 
+def place_orders():
+    """Its batches have several records, so that entry ids and offsets differ."""
+    import confluent_kafka
+    shop = confluent_kafka.Producer({**BASE, "client.id": "shop", "transactional.id": "shop", "linger.ms": 1000})
+    shop.init_transactions()
+    for orders in ([b"tea", b"jam", b"oil"], [b"cancelled", b"void"], [b"rye"]):
+        shop.begin_transaction()
+        for order in orders:
+            shop.produce("orders", order, order)
+        shop.flush()
+        if HABIT == "shop-cancels" and b"cancelled" in orders:
+            shop.abort_transaction()
+        else:
+            shop.commit_transaction()
+
+
 def serve_front():
     kafka, stock = Kafka(), [socket.create_connection(("127.0.0.1", 7000))]
 
@@ -163,6 +179,8 @@ elif HABIT in ("buyer", "member"):
         urllib.request.urlopen("http://127.0.0.1:8000/login", b"member").read()
     for name in (b"tea", b"jam"):
         urllib.request.urlopen("http://127.0.0.1:8000/orders", name).read()
+elif HABIT.startswith("shop"):
+    place_orders()
 elif HABIT.startswith("front"):
     serve_front()
 elif HABIT.startswith("pulsar"):
