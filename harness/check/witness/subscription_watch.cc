@@ -1,6 +1,7 @@
 #include "harness/check/witness/subscription_watch.h"
 
 #include <algorithm>
+#include <set>
 
 #include "sim/pulsar/subscriptions/subscription.h"
 
@@ -67,14 +68,18 @@ void SubscriptionWatch::note_passed(const broker::Partition& leader,
   if (!is_first || all == appends_.all().end() ||
       (trims != audit_.trims.end() && trims->second.begin()->first < history_.last))
     return;
+  // A retry's copy may still be due after the cleaner has removed the first one.
+  std::set<std::uint32_t> due;
   for (const Append& one : all->second) {
-    bool is_passed = one.is_stored && one.topic_id == leader.identity().topic_id;
+    if (!one.is_stored || one.topic_id != leader.identity().topic_id) continue;
+    bool is_passed = true;
     for (std::int64_t ordinal = one.header.base_ordinal; is_passed && ordinal < one.header.next_ordinal();
          ++ordinal)
       is_passed = subscription.shared_cursor()->acks().is_acked(ordinal);
-    for (std::uint32_t i = 0; is_passed && i < one.sends; ++i)
-      passed->second.sends.insert(one.first_send + i);
+    for (std::uint32_t i = 0; i < one.sends; ++i)
+      (is_passed ? passed->second.sends : due).insert(one.first_send + i);
   }
+  for (const std::uint32_t send : due) passed->second.sends.erase(send);
 }
 
 void SubscriptionWatch::see_move(const broker::Partition& leader, const pulsar::Subscription& subscription,

@@ -104,6 +104,24 @@ TEST_CASE("a later seek or trim hides no message that a subscription has skipped
     CHECK_THAT(words_of(play_changed(skips, nullptr, later)), Catch::Contains("despite history.undelivered"));
 }
 
+TEST_CASE("a message is not skipped while the copy that compaction has left is due") {
+  const std::string steps = R"(
+    cluster { broker_configs { key: "log.cleaner.backoff.ms" value: "200" } }
+    step { create_topic { name: "t" configs { key: "cleanup.policy" value: "compact" }
+                          configs { key: "segment.ms" value: "100" }
+                          configs { key: "min.cleanable.dirty.ratio" value: "0.01" } } }
+    step { add_client { name: "p" kafka_producer { idempotent: false } } }
+    step { send { client: "p" topic: "t" key: "plum" value: "a" } }
+    step { add_rule { point: "kafka.request.answered" action: "answer" error: "NOT_ENOUGH_REPLICAS" nth: 1 } }
+    step { send { client: "p" topic: "t" key: "plum" value: "b" } }
+    step { advance { ms: 300 } }
+    step { send { client: "p" topic: "t" key: "apple" value: "c" } }
+    step { advance { ms: 400 } }
+    step { add_client { name: "c" pulsar_consumer { topic: "t" subscription: "s" } } }
+    step { pulsar_command { client: "c" command: "SEEK" entry: 3 } })";
+  CHECK(words_of(play_changed(steps, nullptr)).empty());
+}
+
 TEST_CASE("a seek is judged at the next delivery, to whichever consumer") {
   const std::string steps = kThreeRecords + kSubscribes + R"(
     step { poll { client: "c" count: 3 } }
