@@ -105,15 +105,16 @@ void CallWatch::take_result(Watched& watched, const RequestKey& key, Result resu
 
 // --- Kafka ---
 
-void CallWatch::on_kafka_request(const kafka::RequestContext& request) {
-  Watched* const watched = find_sender(request.connection.id, request.request.api->name);
+void CallWatch::on_kafka_request(const events::KafkaRequest& event) {
+  Watched* const watched = find_sender(event.request.connection.id, event.request.request.api->name);
   if (watched == nullptr) return;
   watched->progress.was_handled = true;
-  watched->open.emplace_back(request.connection.id, std::nullopt);
+  watched->open.emplace_back(event.request.connection.id, std::nullopt);
 }
 
-void CallWatch::on_kafka_result(const kafka::RequestContext& request, const kafka::Reply& reply) {
-  const RequestKey key(request.connection.id, std::nullopt);
+void CallWatch::on_kafka_handled(const events::KafkaHandled& event) {
+  const kafka::Reply& reply = event.reply;
+  const RequestKey key(event.request.connection.id, std::nullopt);
   Watched* const watched = find_open(key);
   if (watched == nullptr) return;
   if (!reply.body) return take_result(*watched, key, Result::doubtful);
@@ -124,9 +125,8 @@ void CallWatch::on_kafka_result(const kafka::RequestContext& request, const kafk
   take_result(*watched, key, leaves_doubt(error) ? Result::doubtful : Result::refused);
 }
 
-void CallWatch::on_append(const broker::Partition& /*leader*/, const formats::Entry& /*entry*/,
-                          const broker::AdmissionOptions& sender) {
-  Watched* const watched = find_sender(sender.connection, row_of(Call::send).request);
+void CallWatch::on_append(const events::Append& event) {
+  Watched* const watched = find_sender(event.sender.connection, row_of(Call::send).request);
   if (watched == nullptr) return;
   watched->has_append = true;
   // A Produce on the fast path has no other event, and nothing can keep its append from succeeding.
@@ -135,24 +135,24 @@ void CallWatch::on_append(const broker::Partition& /*leader*/, const formats::En
 
 // --- Pulsar ---
 
-void CallWatch::on_pulsar_request(std::uint64_t connection, const pulsar::Frame& frame) {
-  const pulsar::CommandInfo* const command = pulsar::find_command(frame.type);
-  Watched* const watched = command == nullptr ? nullptr : find_sender(connection, command->name);
+void CallWatch::on_pulsar_request(const events::PulsarRequest& event) {
+  const pulsar::CommandInfo* const command = pulsar::find_command(event.frame.type);
+  Watched* const watched = command == nullptr ? nullptr : find_sender(event.connection, command->name);
   if (watched == nullptr) return;
   watched->progress.was_handled = true;
   // After a failed send, commit() aborts the transaction, which is not the effect that was asked for.
-  const auto end = clients::command_in<pulsar::CommandEndTxn>(frame);
+  const auto end = clients::command_in<pulsar::CommandEndTxn>(event.frame);
   if (end && watched->call == Call::pulsar_commit && end->txn_action != pulsar::TxnAction::commit) return;
-  watched->open.emplace_back(connection, pulsar::fields_of(frame).request_id);
+  watched->open.emplace_back(event.connection, pulsar::fields_of(event.frame).request_id);
 }
 
-void CallWatch::on_pulsar_result(std::uint64_t connection, const Slice& head) {
+void CallWatch::on_pulsar_result(const events::PulsarResult& event) {
   if (std::ranges::all_of(watched_, [](const Watched& watched) { return watched.open.empty(); })) return;
-  const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(head.from(sizeof(std::uint32_t)));
+  const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(event.head.from(sizeof(std::uint32_t)));
   if (!frame.ok()) return;
   const pulsar::CommandFields response = pulsar::fields_of(*frame);
   if (!pulsar::is_response(response.type) || (!response.request_id && !response.producer_id)) return;
-  const RequestKey key(connection, response.request_id);
+  const RequestKey key(event.connection, response.request_id);
   Watched* const watched = find_open(key);
   if (watched == nullptr) return;
   const auto refusal = pulsar::refusal_in(*frame);

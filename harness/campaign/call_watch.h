@@ -13,7 +13,8 @@
 
 #include "harness/campaign/call_table.h"
 #include "sim/cluster/cluster.h"
-#include "sim/faults/observation.h"
+#include "sim/kafka/events.h"
+#include "sim/pulsar/events.h"
 #include "wavetank/campaign.h"
 
 namespace wt::harness::calls {
@@ -44,12 +45,11 @@ class CallWatch final : public Observer {
   // Ask at the end of the run, because a paused broker can carry a request out long after its call.
   OutcomeBits outcomes() const;
 
-  void on_kafka_request(const kafka::RequestContext& request) override;
-  void on_kafka_result(const kafka::RequestContext& request, const kafka::Reply& reply) override;
-  void on_append(const broker::Partition& leader, const formats::Entry& entry,
-                 const broker::AdmissionOptions& sender) override;
-  void on_pulsar_request(std::uint64_t connection, const pulsar::Frame& frame) override;
-  void on_pulsar_result(std::uint64_t connection, const Slice& head) override;
+  void on_kafka_request(const events::KafkaRequest& event) override;
+  void on_kafka_handled(const events::KafkaHandled& event) override;
+  void on_append(const events::Append& event) override;
+  void on_pulsar_request(const events::PulsarRequest& event) override;
+  void on_pulsar_result(const events::PulsarResult& event) override;
 
  private:
   // A SEND has no request id, and neither has a Kafka request here: its connection handles one at a time.
@@ -76,7 +76,7 @@ class CallWatch final : public Observer {
   std::list<Watched> watched_;  // The call in progress comes first, and then the latest that have failed.
   bool is_in_call_ = false;
   OutcomeBits settled_{};
-  Observation observation_{cluster_.kernel(), *this};
+  Observation observation_{cluster_.kernel().observers(), *this};
 };
 
 }  // namespace wt::harness::calls

@@ -11,7 +11,7 @@
 #include "harness/campaign/client_settings.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/campaign_notes.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "sim/formats/murmur2.h"
 #include "sim/formats/text/utf8.h"

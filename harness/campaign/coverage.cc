@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/core/journal/json_access.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::calls {
 namespace {

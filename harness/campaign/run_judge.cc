@@ -8,7 +8,7 @@
 #include "harness/campaign/run_tally.h"
 #include "harness/check/history/history_losses.h"
 #include "harness/core/simulation/campaign_notes.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/clients/actor.h"
 
 namespace wavetank {

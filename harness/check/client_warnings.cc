@@ -5,7 +5,7 @@
 #include "harness/check/oracle/habits.h"
 #include "harness/check/traffic/history_reader.h"
 #include "harness/core/journal/paths.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness {
 

@@ -6,7 +6,7 @@
 #include "harness/check/traffic/history_reader.h"
 #include "harness/cli/commands.h"
 #include "harness/core/journal/paths.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/replay/convert/fallback.h"
 
 namespace wt::harness::cli {

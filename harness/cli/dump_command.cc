@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/serve_data.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/files.h"
 #include "harness/host/system/sockets.h"
 #include "sim/formats/text/utf8.h"

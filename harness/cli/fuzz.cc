@@ -14,7 +14,7 @@
 #include "harness/core/journal/paths.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/simulation/check_names.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/this_process.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/replay/fuzzer/campaign.h"

@@ -7,7 +7,7 @@
 #include "harness/cli/commands.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/simulation/check_names.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/replay/scenario/history_file.h"
 #include "sim/cluster/json_fields.h"
 

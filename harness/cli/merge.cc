@@ -18,7 +18,7 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/paths.h"
 #include "harness/core/journal/text_file.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/file_names.h"
 #include "sim/cluster/json_fields.h"
 

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/runner/session_core.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/cluster/dump/restart.h"
 
 namespace wt::harness::cli {

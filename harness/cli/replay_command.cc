@@ -5,7 +5,7 @@
 #include "harness/cli/commands.h"
 #include "harness/core/report/run_report.h"
 #include "harness/core/simulation/replay_session.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/data_files.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"

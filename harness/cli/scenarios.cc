@@ -11,7 +11,7 @@
 #include "harness/core/journal/paths.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/simulation/check_names.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/http/http_server.h"
 #include "harness/embed/http/session_backend.h"
 #include "harness/host/system/child.h"

@@ -17,7 +17,7 @@
 #include "harness/cli/serve_messages.h"
 #include "harness/cli/serve_resume.h"
 #include "harness/core/journal/paths.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/http/http_server.h"
 #include "harness/embed/http/session_backend.h"
 #include "harness/host/session/agent.h"

@@ -11,7 +11,7 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/paths.h"
 #include "harness/core/runner/session_core.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/signals.h"
 #include "sim/broker/settings.h"
 #include "sim/controller/names.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/core/simulation/controller_listeners.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/config/client_login.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/replay_session.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::cli {
 namespace {

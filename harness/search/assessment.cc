@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "harness/check/oracle/progress.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <set>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
 #include "harness/search/run_folder.h"

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "harness/check/oracle/account.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/virtual_runner.h"
 
 namespace wt::harness::search {

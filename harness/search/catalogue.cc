@@ -9,8 +9,8 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/core/timeline/glob.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/glob.h"
+#include "harness/core/text/text.h"
 #include "harness/process/faults/counted.h"
 
 namespace wt::harness::search {

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::search {
 namespace {

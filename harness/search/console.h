@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <string>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/this_process.h"
 
 namespace wt::harness::search {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "harness/check/oracle/stages.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/command_output.h"
 #include "harness/search/timeline_views.h"
 

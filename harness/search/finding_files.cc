@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/core/report/run_report.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/timeline_views.h"
 #include "sim/kernel/hash.h"

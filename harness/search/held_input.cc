@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/check/oracle/writes.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/survey.h"
 #include "harness/search/virtual_runner.h"
 

@@ -2,7 +2,7 @@
 
 #include <absl/strings/str_join.h>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/search/finding_files.h"
 #include "harness/search/known_findings.h"

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "harness/check/oracle/oracle.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/deploys.h"
 #include "harness/search/sites.h"
 #include "harness/search/survey.h"

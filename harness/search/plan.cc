@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 

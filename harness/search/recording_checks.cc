@@ -3,7 +3,7 @@
 #include "harness/check/oracle/anomalies.h"
 #include "harness/check/oracle/habits.h"
 #include "harness/check/traffic/history_reader.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/summary.h"
 
 namespace wt::harness::search {

@@ -6,8 +6,8 @@
 
 #include <utility>
 
-#include "harness/core/timeline/glob.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/glob.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::search {
 namespace {

@@ -8,7 +8,7 @@
 #include <array>
 
 #include "harness/check/oracle/record_names.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/faults/table.h"
 #include "harness/process/services/surroundings.h"
 

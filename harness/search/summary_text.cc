@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/summary.h"
 #include "harness/search/test_names.h"

@@ -6,7 +6,7 @@
 #include <set>
 #include <tuple>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/resources.h"
 #include "harness/host/system/this_process.h"
 #include "harness/search/assessment.h"

@@ -14,7 +14,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/child.h"
 #include "harness/host/system/environment.h"
 #include "harness/host/system/linux/descriptor.h"

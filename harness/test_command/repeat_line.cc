@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstdlib>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/linux/process_tree.h"
 #include "harness/test_command/build_tools.h"
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/files.h"
 #include "harness/host/system/kept_recordings.h"
 #include "harness/process/supervisor/overlay.h"

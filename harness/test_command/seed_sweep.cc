@@ -12,7 +12,7 @@
 #include <optional>
 
 #include "harness/core/journal/json_access.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/linux/descriptor.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/linux/descriptor.h"
 
 namespace wt::harness::launch {

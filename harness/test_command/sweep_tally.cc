@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/test_command/frameworks/runner_summary.h"
 #include "harness/test_command/test_terminal.h"
 

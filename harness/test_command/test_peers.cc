@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <functional>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/environment.h"
 #include "harness/host/system/files.h"
 #include "harness/host/system/linux/descriptor.h"

@@ -13,7 +13,7 @@
 #include "harness/check/client_warnings.h"
 #include "harness/core/control/http_rules.h"
 #include "harness/core/journal/json_access.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/config/key_stores.h"
 #include "harness/host/config/listener_ports.h"
 #include "harness/host/config/pulsar_settings.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "sim/broker/partition.h"
-#include "sim/faults/observer.h"
+#include "sim/kernel/events.h"
 
 namespace wt::broker {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "sim/clients/events.h"
 #include "sim/clients/patience.h"
-#include "sim/faults/observer.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/metadata.h"
 
@@ -75,8 +75,8 @@ Task<std::vector<kafka::AnyMessage>> KafkaClient::pipeline(std::int32_t broker, 
   std::int32_t correlation_id = connection->next_correlation_id();
   bool is_sent = true;
   for (std::size_t i = 0; is_sent && i < bodies.size(); ++i) {
-    if (Observer* const observer = process_.kernel().observer())
-      observer->on_kafka_send(sends[i], connection->id(), connection->next_correlation_id());
+    observe(process_.kernel(),
+            events::KafkaSend{sends[i], connection->id(), connection->next_correlation_id()});
     is_sent = connection->send_only(api, version, bodies[i]).ok();
   }
   for (; is_sent && responses.size() < bodies.size(); ++correlation_id) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/faults/observer.h"
+#include "sim/clients/events.h"
 #include "sim/formats/crc32c.h"
 #include "sim/pulsar/schemas/types.h"
 #include "sim/pulsar/wire/commands_schema.h"
@@ -110,7 +110,7 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
     payload = Slice::copy_of(formats::compress(formats::Codec::kZstd, payload.bytes()));
   }
   const Slice entry = formats::make_pulsar_payload(metadata, payload);
-  if (Observer* const observer = process_.kernel().observer()) observer->on_pulsar_send(batch.send, entry);
+  observe(process_.kernel(), events::PulsarSend{batch.send, entry});
   SliceList frames;
   pulsar::append_message_frame(frames, pulsar::CommandType::send, pulsar::CommandSend::kTable, &command,
                                formats::crc32c(entry.bytes()), entry);

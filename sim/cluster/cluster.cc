@@ -10,7 +10,7 @@
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
-#include "sim/faults/observer.h"
+#include "sim/controller/events.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/settings.h"
@@ -83,7 +83,7 @@ Cluster::Cluster(const ClusterOptions& options)
       metadata_(metadata_limits(options)),
       rows_(std::make_unique<stream::CommitRows>(options_.cluster_id, rules_, links_, metadata_, objects_)) {
   metadata_log_.set_listener([this](const controller::MetadataImage& now) {
-    if (Observer* const observer = kernel_.observer()) observer->on_metadata(*metadata_log_.image(), now);
+    observe(kernel_, events::MetadataCommit{*metadata_log_.image(), now});
   });
   kernel_.warnings().set_strict(options_.strict);
   for (const auto& [name, message] : options_.warnings) warn(kernel_, name, message);
@@ -278,8 +278,8 @@ void Cluster::start_transactions(BrokerSlot& slot, Process& process) {
   slot.peers = &process.emplace<broker::Peers>(process, calls_, peers);
   const kafka::TransactionSettings settings =
       kafka::transaction_settings(broker_file_, slot.service->profile().switches, internal_copies(options_));
-  slot.service->set_transactions(process.emplace<kafka::TransactionCoordinator>(
-      process, *slot.broker, *slot.peers, settings, controls_.coordinator_watcher));
+  slot.service->set_transactions(
+      process.emplace<kafka::TransactionCoordinator>(process, *slot.broker, *slot.peers, settings));
   process.emplace<kafka::ProducerReports>(*slot.broker, *slot.peers);
 }
 

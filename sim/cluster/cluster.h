@@ -33,7 +33,6 @@ namespace wt::http {
 struct Response;
 }  // namespace wt::http
 namespace wt::pulsar {
-class CommandWatcher;
 class Topics;
 }  // namespace wt::pulsar
 namespace wt::registry {
@@ -113,8 +112,6 @@ class Cluster {
   kafka::Controls& controls() noexcept { return controls_; }
   Continuation& continuation() noexcept { return controls_.continuation; }
   const Continuation& continuation() const noexcept { return controls_.continuation; }
-  // It is null unless somebody watches Pulsar's connections. A watcher must outlive its place here.
-  pulsar::CommandWatcher*& pulsar_watcher() noexcept { return pulsar_watcher_; }
   // It is null unless the logs are replicated.
   Replication* replication() const noexcept { return replication_.get(); }
   metadata::MetadataStore& metadata_store() noexcept { return metadata_; }
@@ -259,7 +256,6 @@ class Cluster {
   ClusterOptions options_;
   config::Map broker_file_;
   kafka::Controls controls_;
-  pulsar::CommandWatcher* pulsar_watcher_ = nullptr;
   mutable Kernel kernel_;
   std::shared_ptr<broker::Border> border_;
   FaultRules rules_;

@@ -2,6 +2,7 @@
 
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/written_numbers.h"
+#include "sim/cluster/events.h"
 #include "sim/cluster/topic_names.h"
 
 namespace wt::cluster {
@@ -49,6 +50,7 @@ std::string Commands::execute(const json::object& request) {
   const StatusOr<const Command*> command = command_of(Command::Kind::change, request);
   if (!command.ok()) return rejected(command.status());
   cluster_.kernel().record(0, "cluster.command"_label, hash_text((*command)->name));
+  observe(cluster_.kernel(), events::CommandStart{**command});
   std::string response;
   cluster_.kernel().guarded([&] {
     response = run_command(**command, {cluster_, operations_, clients_, transfers_}, request);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/cluster/events.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::cluster {
@@ -36,6 +37,7 @@ void Operations::finish(std::uint64_t operation, std::string answer) {
     operations_.erase(done_.front());
     done_.pop_front();
   }
+  observe(kernel_, events::OperationEnd{operation});
 }
 
 std::string Operations::settle(std::uint64_t operation) {

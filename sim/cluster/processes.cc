@@ -7,7 +7,7 @@
 #include "sim/cluster/storage_services.h"
 #include "sim/config/resolver.h"
 #include "sim/config/rows.h"
-#include "sim/faults/observer.h"
+#include "sim/kernel/events.h"
 
 namespace wt::cluster {
 namespace {

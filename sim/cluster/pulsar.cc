@@ -108,7 +108,6 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   }
   pulsar::ServerOptions server;
   server.max_connections = options_.max_connections;
-  server.watcher = &pulsar_watcher_;
   server.max_message_bytes = options_.max_pulsar_message_bytes;
   server.keep_alive_ns = options_.pulsar_keep_alive_ns;
   server.strict_entry_format = options_.strict_entry_format;

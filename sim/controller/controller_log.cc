@@ -1,5 +1,6 @@
 // The controller and its log: claiming, reading, appending.
 #include "sim/controller/controller.h"
+#include "sim/controller/events.h"
 #include "sim/controller/plans.h"
 #include "sim/faults/points.h"
 
@@ -119,6 +120,7 @@ void Controller::applied(const BatchPtr& batch, const ImagePtr& image) {
   std::uint64_t digest = 0;
   for (const Record& record : batch->records) digest = fold64(digest, record_digest(record));
   process_.trace("controller.batch.applied"_label, batch->base_offset, batch->records.size(), digest);
+  observe(process_, events::MetadataApplied{});
   for (const Record& record : batch->records) {
     if (const auto* change = std::get_if<PartitionChangeRecord>(&record);
         change != nullptr && change->leader) {

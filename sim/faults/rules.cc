@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/faults/observer.h"
+#include "sim/faults/events.h"
 #include "sim/faults/points.h"
 #include "sim/faults/retired.h"
 #include "sim/kernel/leniency.h"
@@ -393,9 +393,8 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
     FaultDecision decision = decision_of(id, rule, armed.hits++);
     if (used_up(rule, armed.hits)) disarm(armed);
     has_throttled_ = has_throttled_ || decision.action == FaultAction::throttle;
-    // The observer comes first, so that a timeline can list the struck request before the hit.
-    if (Observer* const observer = kernel_.observer()) observer->on_fault(site, decision);
     kernel_.record(0, "fault.hit"_label, id, site.point->hash, static_cast<std::uint64_t>(decision.action));
+    observe(kernel_, events::FaultHit{site, decision});
     if (decision.action != FaultAction::observe) return decision;
     if (observed.rule == 0) observed = std::move(decision);
   }

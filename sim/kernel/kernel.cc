@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/kernel/events.h"
+
 namespace wt {
 
 Kernel::Kernel(const KernelOptions& options)
@@ -39,6 +41,7 @@ Process& Kernel::create_process(std::string name) {
   process_names_.push_back(name);
   processes_.push_back(std::make_unique<Process>(*this, id, std::move(name)));
   record(id, "process.start"_label);
+  observe(*this, events::ProcessChange{events::ProcessChange::Kind::started, id});
   return *processes_.back();
 }
 
@@ -50,6 +53,7 @@ void Kernel::kill(ProcessId id) {
   Process* victim = process(id);
   if (victim == nullptr) return;
   record(id, "process.kill"_label);
+  observe(*this, events::ProcessChange{events::ProcessChange::Kind::killed, id});
   victim->alive_ = false;
   doomed_.push_back(id);
   forget_paused(id);
@@ -89,13 +93,17 @@ void Kernel::forget_paused(ProcessId id) {
 void Kernel::pause(ProcessId id) {
   if (process(id) == nullptr || paused_.contains(id)) return;
   record(id, "process.pause"_label);
+  observe(*this, events::ProcessChange{events::ProcessChange::Kind::paused, id});
   paused_[id];
 }
 
 void Kernel::resume(ProcessId id) {
   auto found = paused_.find(id);
   if (found == paused_.end()) return;
-  if (process(id) != nullptr) record(id, "process.resume"_label);
+  if (process(id) != nullptr) {
+    record(id, "process.resume"_label);
+    observe(*this, events::ProcessChange{events::ProcessChange::Kind::resumed, id});
+  }
   for (const EventRef& ref : found->second) {
     if (!slab_.waits(ref.slot, ref.sequence, EventState::paused)) continue;
     slab_[ref.slot].state = EventState::ready;

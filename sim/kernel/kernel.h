@@ -16,6 +16,7 @@
 #include "absl/functional/function_ref.h"
 #include "sim/kernel/event_queue.h"
 #include "sim/kernel/finding.h"
+#include "sim/kernel/observer.h"
 #include "sim/kernel/process.h"
 #include "sim/kernel/random.h"
 #include "sim/kernel/ready_policy.h"
@@ -23,8 +24,6 @@
 #include "sim/kernel/warnings.h"
 
 namespace wt {
-
-class Observer;
 
 struct KernelOptions {
   std::uint64_t seed = 1;
@@ -144,9 +143,8 @@ class Kernel {
   RandomStream& random(Label name);
   std::uint64_t total_draws() const noexcept;
   Trace& trace() noexcept { return trace_; }
-  // See sim/faults/observer.h. It must outlive its place here.
-  Observer* observer() const noexcept { return observer_; }
-  void set_observer(Observer* observer) noexcept { observer_ = observer; }
+  Observers& observers() noexcept { return observers_; }
+  const Observers& observers() const noexcept { return observers_; }
   void record(ProcessId actor, Label label, std::uint64_t a = 0, std::uint64_t b = 0, std::uint64_t c = 0);
   void add_digest(std::function<std::uint64_t()> digest) { digests_.push_back(std::move(digest)); }
   // Runs at every checkpoint and violates an invariant when the simulation as a whole is not what it should
@@ -235,7 +233,7 @@ class Kernel {
 
   std::map<std::uint64_t, RandomStream> streams_;
   Trace trace_;
-  Observer* observer_ = nullptr;
+  Observers observers_;
   std::vector<std::function<std::uint64_t()>> digests_;
   std::vector<std::function<void()>> checks_;
   std::vector<Checkpoint> checkpoints_;

@@ -40,10 +40,6 @@ void Process::trace(Label label, TraceValue a, TraceValue b, TraceValue c) {
   if (alive_) kernel_.record(id_, label, a.bits(), b.bits(), c.bits());
 }
 
-TraceValue Process::traced(std::string_view text) const {
-  return kernel_.trace().hash_of(text);
-}
-
 RandomStream& Process::random(Label name) {
   return kernel_.random(name);
 }

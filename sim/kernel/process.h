@@ -73,8 +73,6 @@ class Process {
   }
 
   void trace(Label label, TraceValue a = {}, TraceValue b = {}, TraceValue c = {});
-  // A text as a value of a trace record: its hash, and whoever watches learns the text.
-  TraceValue traced(std::string_view text) const;
   RandomStream& random(Label name);
 
   // Runs `run(context, argument)` at or after the given time; dropped when the process dies.

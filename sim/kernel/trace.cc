@@ -36,12 +36,6 @@ std::vector<TraceRecord> Trace::last() const {
   return ordered;
 }
 
-std::uint64_t Trace::hash_of(std::string_view text) const {
-  const std::uint64_t hash = hash_text(text);
-  for (TraceObserver* observer : observers_) observer->on_text(hash, text);
-  return hash;
-}
-
 void Trace::unobserve(TraceObserver* observer) {
   observers_.erase(std::remove(observers_.begin(), observers_.end(), observer), observers_.end());
 }

@@ -1,5 +1,5 @@
-// The trace: one stream of small plain records that feeds the hash, the invariants, coverage, the
-// timeline and the comparison of two runs.
+// The trace: one stream of small plain records for the hash, the comparison of two runs, the fuzzer's
+// coverage and debugging. Whoever needs to know what has happened reads the events of observer.h instead.
 //
 // Records are folded field by field into a rolling 64-bit hash; the last ones stay in a ring, and
 // text is made only when somebody prints them. Every 1,000 steps a checkpoint keeps the hash, so
@@ -41,8 +41,6 @@ class TraceObserver {
  public:
   virtual ~TraceObserver() = default;
   virtual void on_record(const TraceRecord& record) = 0;
-  // What a hash in the next record stands for.
-  virtual void on_text([[maybe_unused]] std::uint64_t hash, [[maybe_unused]] std::string_view text) {}
 };
 
 class Trace {
@@ -50,8 +48,6 @@ class Trace {
   explicit Trace(std::size_t ring_records);
 
   void record(const TraceRecord& record);
-  // The hash of a text for a record; observers learn the text.
-  std::uint64_t hash_of(std::string_view text) const;
   // Folds the running event itself: its time and its sequence number.
   void fold_event(TimeNs time_ns, std::uint64_t sequence) noexcept {
     if (hashing_) hash_ = fold64(hash_, static_cast<std::uint64_t>(time_ns) ^ (sequence << 1));

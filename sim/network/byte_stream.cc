@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "sim/network/events.h"
+
 namespace wt {
 
 // --- the handle ---
@@ -360,6 +362,7 @@ void Streams::collect(ConnectionId id) {
   if (connection->changed) std::erase(changed_, id);
   recent_[id % recent_.size()] = nullptr;
   connections_.erase(id);
+  observe(kernel_, events::ConnectionEnd{id});
 }
 
 void Streams::on_death(ProcessId process) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/formats/http/origin.h"
+#include "sim/network/events.h"
 #include "sim/network/idle_watch.h"
 
 namespace wt {
@@ -59,12 +60,14 @@ Task<void> HttpServer::serve(ByteStream stream) {
     request->port = options_.port;
     request->connection = stream.id();
     process_.trace("http.request"_label, stream.id(), hash_text(request->method), request->body.size());
+    observe(process_, events::HttpRequest{*request});
     std::optional<http::Response> response = refuse_foreign_origin(*request, options_.own_name);
     if (!response) response = co_await handler_.answer(*request);
     if (!response) break;
     silent = response->status == kWithheldResponse;
     if (silent) continue;
     process_.trace("http.answered"_label, stream.id(), response->status, response->body.size());
+    observe(process_, events::HttpResponse{stream.id(), response->status});
     go_on = request->keep_alive;
     std::string bytes = http::to_bytes(*response, go_on);
     // The length of what a GET would have brought, and nothing of it.

@@ -1,8 +1,9 @@
 #include "sim/network/links.h"
-#include "sim/faults/observer.h"
 
 #include <algorithm>
 #include <utility>
+
+#include "sim/network/events.h"
 
 namespace wt {
 
@@ -73,6 +74,7 @@ void Links::block(NodeId from, NodeId to) {
   Link& target = link(from, to);
   target.blocked = true;
   kernel_.record(0, "network.block"_label, from, to);
+  observe(kernel_, events::LinkChange{events::LinkChange::Kind::blocked, from, to});
   drop_queued(target);
 }
 
@@ -80,6 +82,7 @@ void Links::unblock(NodeId from, NodeId to) {
   Link& target = link(from, to);
   if (!std::exchange(target.blocked, false)) return;
   kernel_.record(0, "network.unblock"_label, from, to);
+  observe(kernel_, events::LinkChange{events::LinkChange::Kind::unblocked, from, to});
   restart(target);
 }
 
@@ -87,12 +90,14 @@ void Links::clog(NodeId from, NodeId to) {
   link(from, to).clogged = true;
   observe(kernel_, {Intervention::Kind::stall});
   kernel_.record(0, "network.clog"_label, from, to);
+  observe(kernel_, events::LinkChange{events::LinkChange::Kind::clogged, from, to});
 }
 
 void Links::unclog(NodeId from, NodeId to) {
   Link& target = link(from, to);
   if (!std::exchange(target.clogged, false)) return;
   kernel_.record(0, "network.unclog"_label, from, to);
+  observe(kernel_, events::LinkChange{events::LinkChange::Kind::unclogged, from, to});
   restart(target);
 }
 

@@ -2,17 +2,20 @@
 
 #include <utility>
 
-#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
 #include "sim/formats/text/base64.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/formats/token/token.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/refusals.h"
 #include "sim/registry/errors.h"
+#include "sim/registry/events.h"
 #include "sim/registry/lookup_miss.h"
 
 namespace wt::registry {
 namespace {
+
+using ChangeKind = events::RegistryChange::Kind;
 
 // A write is aborted only when the fence of an earlier load arrives late.
 constexpr int kWriteAttempts = 3;
@@ -100,15 +103,17 @@ Task<std::optional<http::Response>> Server::answer(const http::Request& request)
     co_return reject(injected_failure(received.error_code), subject, media_type);
   if (!call.ok()) co_return reject(call.status(), subject, media_type);
 
-  const Kernel& kernel = process_.kernel();
-  const std::size_t observed =
-      kernel.observer() == nullptr ? 0 : kernel.observer()->on_registry_request(request, subject);
+  Kernel& kernel = process_.kernel();
+  const std::uint64_t observed = kernel.observers().new_call();
+  observe(kernel, events::RegistryRequest{observed, request, subject});
   const StatusOr<Outcome> outcome = co_await execute(*call);
-  if (Observer* const observer = kernel.observer())
-    observer->on_response(observed,
-                          outcome.ok() ? response_of(*outcome, media_type)
-                                       : error_response(static_cast<std::int32_t>(error_of(outcome.status())),
-                                                        message_of(outcome.status())));
+  if (kernel.observers().want<events::SchemaResponse>()) {
+    const http::Response response =
+        outcome.ok() ? response_of(*outcome, media_type)
+                     : error_response(static_cast<std::int32_t>(error_of(outcome.status())),
+                                      message_of(outcome.status()));
+    observe(kernel, events::SchemaResponse{observed, response});
+  }
   if (!outcome.ok()) co_return reject(outcome.status(), subject, media_type);
   trace(*outcome, subject);
   trace_served(process_, {"", kRegistryCall, registry_subject(subject)});
@@ -156,9 +161,13 @@ http::Response Server::reject(const Status& error, const std::string& subject, s
   trace_rejection(process_, response.status, code, subject, reason_of(error));
   // Serializers probe for subjects and configurations all the time, so a 404 is not worth an event.
   if (response.status != 404) {
-    const TraceValue name = process_.traced(shortened(subject));
-    const TraceValue message = process_.traced(shortened(message_of(error)));
+    const TraceValue name = hash_text(shortened(subject));
+    const TraceValue message = hash_text(shortened(message_of(error)));
     process_.trace("registry.rejected"_label, name, code, message);
+    observe(process_, events::RegistryChange{.kind = ChangeKind::rejected,
+                                             .subject = shortened(subject),
+                                             .error_code = code,
+                                             .value = shortened(message_of(error))});
   }
   return response;
 }
@@ -166,28 +175,43 @@ http::Response Server::reject(const Status& error, const std::string& subject, s
 void Server::trace(const Outcome& outcome, const std::string& subject) {
   for (const Change& change : outcome.changes) {
     if (const auto* version = std::get_if<VersionChange>(&change)) {
-      const TraceValue name = process_.traced(version->subject);
+      const TraceValue name = hash_text(version->subject);
       if (version->value && !version->value->deleted) {
         process_.trace("registry.registered"_label, name, version->version, version->value->id);
+        observe(process_, events::RegistryChange{.kind = ChangeKind::registered,
+                                                 .subject = version->subject,
+                                                 .version = version->version,
+                                                 .schema_id = version->value->id});
       } else {
         process_.trace("registry.deleted"_label, name, version->version, !version->value);
+        observe(process_, events::RegistryChange{
+                              .kind = version->value ? ChangeKind::soft_deleted : ChangeKind::hard_deleted,
+                              .subject = version->subject,
+                              .version = version->version});
       }
     } else if (const auto* config = std::get_if<ConfigChange>(&change)) {
-      const TraceValue scope = process_.traced(config->scope);
       const bool has_level = config->value && config->value->level;
-      const TraceValue level = process_.traced(has_level ? level_name(*config->value->level) : "");
-      const TraceValue others = process_.traced(config->value ? other_settings(*config->value) : "");
-      process_.trace("registry.configured"_label, scope, level, others);
+      const std::string level(has_level ? level_name(*config->value->level) : "");
+      const std::string others = config->value ? other_settings(*config->value) : "";
+      process_.trace("registry.configured"_label, hash_text(config->scope), hash_text(level),
+                     hash_text(others));
+      observe(process_, events::RegistryChange{.kind = ChangeKind::configured,
+                                               .subject = config->scope,
+                                               .value = level,
+                                               .other_settings = others});
     } else if (const auto* mode = std::get_if<ModeChange>(&change)) {
-      const TraceValue scope = process_.traced(mode->scope);
-      const TraceValue name = process_.traced(mode->value ? mode_name(*mode->value) : "");
-      process_.trace("registry.mode"_label, scope, name);
+      const std::string name(mode->value ? mode_name(*mode->value) : "");
+      process_.trace("registry.mode"_label, hash_text(mode->scope), hash_text(name));
+      observe(process_,
+              events::RegistryChange{.kind = ChangeKind::mode_set, .subject = mode->scope, .value = name});
     }
   }
   for (const Ignored& ignored : outcome.ignored) {
-    const TraceValue scope = process_.traced(subject);
-    const TraceValue name = process_.traced(ignored.name);
+    const TraceValue scope = hash_text(subject);
+    const TraceValue name = hash_text(ignored.name);
     process_.trace("registry.ignored"_label, scope, name);
+    observe(process_,
+            events::RegistryChange{.kind = ChangeKind::ignored, .subject = subject, .value = ignored.name});
     warn(process_.kernel(), "registry." + ignored.name,
          "The schema registry's " + std::string(ignored.kind) + " '" + ignored.name + "' has no effect.");
   }
@@ -204,9 +228,11 @@ Task<std::optional<http::Response>> Authenticator::answer(const http::Request& r
   constexpr std::string_view kMessage =
       "The request needs a user's name and password (Basic) or a token (Bearer).";
   const auto code = static_cast<std::int32_t>(Error::unauthorized);
-  const TraceValue no_subject = process_.traced("");
-  const TraceValue message = process_.traced(kMessage);
+  const TraceValue no_subject = hash_text("");
+  const TraceValue message = hash_text(kMessage);
   process_.trace("registry.rejected"_label, no_subject, code, message);
+  observe(process_,
+          events::RegistryChange{.kind = ChangeKind::rejected, .error_code = code, .value = kMessage});
   http::Response refusal = error_response(code, kMessage);
   trace_rejection(process_, refusal.status, code, "", kMessage);
   refusal.headers["WWW-Authenticate"] = "Basic realm=\"Schema Registry\"";

@@ -1,8 +1,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kernel/hash.h"
 #include "sim/kernel/probe.h"
 #include "sim/stream/attempt.h"
+#include "sim/stream/events.h"
 #include "sim/stream/rows.h"
 
 namespace wt::stream {
@@ -110,7 +112,9 @@ Task<StatusOr<ReadResult>> Stream::read(const ReadRequest& request) {
     // The search for an ordinal also reads commits before it, which a trim may have freed.
     if (fresh.ok() && (compacted != head_.compacted || trim_offset != head_.trim_offset)) continue;
     process().trace("log.damaged"_label, hash_text(context_.topic), context_.key.partition,
-                    process().traced(message_of(stored.status())));
+                    hash_text(message_of(stored.status())));
+    observe(process(),
+            events::LogDamage{context_.topic, context_.key.partition, message_of(stored.status())});
     co_return stored;
   }
 }

@@ -34,7 +34,7 @@ class SameDiagnosis(Conversions):
         self.assertEqual(names & set(EXCEPTIONS), set(found))
 
     def test_the_unit_tests(self):
-        sources = (TESTS / "unit/core/timeline").glob("*_test.cc")
+        sources = (TESTS / "unit/core").glob("*/*_test.cc")
         tags = ",".join(f"[#{source.stem}]~[long]" for source in sources if "rig.h" in source.read_text())
         subprocess.run([PROGRAMS / "unit_tests", "--filenames-as-tags", tags], check=True, stdout=subprocess.DEVNULL,
                        env={**os.environ, "WT_KEEP_RECORDINGS": str(self.folder)})

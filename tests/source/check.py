@@ -15,7 +15,8 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from rules import catch_names, configs, coroutines, cpp_text, determinism, files, layers, systems, unused  # noqa: E402
+from rules import (catch_names, configs, coroutines, cpp_text, determinism, files, layers, systems,  # noqa: E402
+                   trace, unused)
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BINARY = (".bin", ".png", ".ico", ".gz", ".xz", ".pem", ".der", ".p12", ".jks")
@@ -42,7 +43,7 @@ def check_source(source):
     if source.is_cpp or source.is_c:
         findings += layers.check(source)
     if source.is_cpp:
-        for rule_set in (systems, determinism, coroutines, catch_names):
+        for rule_set in (systems, trace, determinism, coroutines, catch_names):
             findings += rule_set.check(source)
     return sorted(f for f in findings if not source.excused(f[0], f[1]))
 

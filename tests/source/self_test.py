@@ -43,6 +43,9 @@ ROWS = [
     ("harness/core/runner/a.cc", "portable", 1, "#include <openssl/ssl.h>\n", '#include "sim/formats/crypto/crypto.h"\n'),
     ("sim/registry/a.cc", "portable", 1, "#include <openssl/evp.h>\n", '#include "sim/formats/crypto/crypto.h"\n'),
     ("sim/formats/crypto/openssl.cc", "portable", 1, "#include <pthread.h>\n", "#include <openssl/evp.h>\n"),
+    # the trace is for the hash
+    ("harness/core/diagnosis/a.cc", "trace", 1, "int f(const TraceRecord& r) { return r.a; }\n", "int f(Append& a);\n"),
+    ("harness/check/judge/a.cc", "trace", 1, "auto a = kernel.trace().last()[0].a;\n", "auto a = kernel.trace().hash();\n"),
     # what macOS and Windows lack
     ("harness/embed/http/a.cc", "layers", 1, '#include "harness/search/b.h"\n', '#include "harness/host/session/b.h"\n'),
     ("harness/campaign/a.cc", "systems", 1, '#include "harness/process/supervisor/b.h"\n', '#include "harness/process/services/b.h"\n'),

@@ -5,7 +5,7 @@ import urllib.request
 
 from program import DIRECT, HERE, PATIENCE_S, ProgramTest
 
-TIMELINE = HERE.parents[1] / "harness/core/timeline"
+FOLDERS = [HERE.parents[1] / "harness/core" / name for name in ("text", "diagnosis", "timeline")]
 COMMAND = re.compile(r"(?:GET|POST|PUT|DELETE) /\S+|\bwavetank\b(?: [a-z]+)?|(?<![\w-])--[a-z-]+|\b\w+\(\)")
 # The test of `explore` in tests/search/explore runs `wavetank serve --resume`.
 TESTED = {"POST /v1/requests", "wavetank", "--resume"}
@@ -20,7 +20,7 @@ class Advice(ProgramTest):
 
     def test_no_other_command_is_advised(self):
         advised = set()
-        for path in [*TIMELINE.glob("*.cc"), *TIMELINE.glob("*.h")]:
+        for path in [path for folder in FOLDERS for path in (*folder.glob("*.cc"), *folder.glob("*.h"))]:
             code = re.sub(r"(?m)^\s*(//|#).*|'\\?.'", "", path.read_text(encoding="utf-8"))
             for text in re.findall(r'"((?:[^"\\\n]|\\.)*)"', code):
                 advised.update(COMMAND.findall(text))

@@ -28,7 +28,7 @@ LIMITS = {
         ("Events below a failed test", "harness/core/timeline/timeline.cc", "kMostLines", "The oldest are counted."),
         ("Earlier important events on the live page", "harness/core/timeline/event.cc", "kMostImportant",
          "The oldest are dropped."),
-        ("Sentences of one kind in a diagnosis", "harness/core/timeline/trouble.cc", "kMostSentencesOfKind",
+        ("Sentences of one kind in a diagnosis", "harness/core/diagnosis/trouble.cc", "kMostSentencesOfKind",
          "The last one counts the rest."),
         ("Differences that a replay lists", "harness/core/journal/replay.h", "kMostListed", "The others are counted."),
         ("Records that `read_records` returns for a partition", "sim/cluster/commands/partition_tasks.h",

@@ -10,27 +10,25 @@
 
 #include "harness/check/witness/witness.h"
 #include "sim/cluster/cluster.h"
+#include "sim/stream/events.h"
 
 namespace wt::harness::scenario {
 
-class DamageWatch final : public TraceObserver {
+class DamageWatch final : public Observer {
  public:
-  DamageWatch(cluster::Cluster& cluster, const check::Witness& witness);
-  ~DamageWatch() override;
-  DamageWatch(const DamageWatch&) = delete;
-  DamageWatch& operator=(const DamageWatch&) = delete;
+  DamageWatch(cluster::Cluster& cluster, const check::Witness& witness)
+      : cluster_(cluster), witness_(witness) {}
 
   // Returns a sentence about such a report. The deletion of a topic takes its storage away under its brokers.
   std::optional<std::string> false_alarm() const;
 
-  void on_record(const TraceRecord& record) override;
-  void on_text(std::uint64_t hash, std::string_view text) override;
+  void on_log_damage(const events::LogDamage& damage) override;
 
  private:
   cluster::Cluster& cluster_;
-  std::string last_text_;
   const check::Witness& witness_;
   std::map<std::string, std::string> reports_;  // The first of each topic.
+  wt::Observation observation_{cluster_.kernel().observers(), *this};
 };
 
 }  // namespace wt::harness::scenario

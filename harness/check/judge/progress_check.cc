@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/check/history/history_losses.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/broker/settings.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/transactions.h"

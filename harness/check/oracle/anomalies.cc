@@ -7,7 +7,7 @@
 #include <set>
 #include <tuple>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::oracle {
 namespace {

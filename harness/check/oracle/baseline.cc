@@ -13,7 +13,7 @@
 #include "harness/check/oracle/proposals.h"
 #include "harness/check/oracle/standing_harm.h"
 #include "harness/check/oracle/topic_names.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::oracle {
 namespace {

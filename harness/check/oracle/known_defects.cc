@@ -6,7 +6,7 @@
 
 #include "harness/check/oracle/account.h"
 #include "harness/check/oracle/roles.h"
-#include "harness/core/timeline/client_defects.h"
+#include "harness/core/diagnosis/client_defects.h"
 
 namespace wt::harness::oracle {
 namespace {
@@ -74,7 +74,7 @@ std::string software_of(const ClientRequest& request, const History& history) {
 }
 
 bool is_of_librdkafka(const ClientRequest& request, const History& history) {
-  return is_librdkafka(software_of(request, history));
+  return diagnosis::is_librdkafka(software_of(request, history));
 }
 
 // Whether the batch that followed the rejected one became the first of its producer in that partition.
@@ -126,13 +126,13 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
   if (!is_of_librdkafka(hit, history)) return "";
   const Stall stall(history, hit);
   if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches())
-    return client_defect::kNeverFetches;
+    return diagnosis::client_defect::kNeverFetches;
   if (hit.api == "OffsetCommit" &&
       (faults.gives_retriable_error || faults.loses_response || faults.fails_broker) &&
       !stall.commits_later() && is_inside_call(hit, history))
-    return client_defect::kCommitHangs;
+    return diagnosis::client_defect::kCommitHangs;
   if (!hit.transactional_id.empty() && faults.fails_broker && stall.is_sending_offsets())
-    return client_defect::kSendOffsetsHangs;
+    return diagnosis::client_defect::kSendOffsetsHangs;
   return "";
 }
 
@@ -160,17 +160,17 @@ std::string known_defect_in_test(const History& history, const FaultFacts& fault
     if (!hit->hit || !is_of_librdkafka(*hit, history)) continue;
     const std::span later(hit + 1, history.requests.end());
     if (hit->api == "OffsetFetch" && faults.gives_retriable_error && stalls_until_next_join(*hit, later))
-      return client_defect::kNeverFetches;
+      return diagnosis::client_defect::kNeverFetches;
     if (hit->api == "ListOffsets" && faults.gives_retriable_error &&
         hides_error_of_low_watermark(*hit, later, faults.error_delay_ns))
-      return client_defect::kWrongLowWatermark;
+      return diagnosis::client_defect::kWrongLowWatermark;
     if (std::string defect = hangs ? defect_after(*hit, history, faults) : ""; !defect.empty()) return defect;
   }
   const auto is_lost = [&](const WrittenRecord& hit) {
     return was_overtaken(hit, history, faults.error_delay_ns);
   };
   if (faults.gives_retriable_error && std::ranges::any_of(history.hit_records, is_lost))
-    return client_defect::kLosesFirstBatch;
+    return diagnosis::client_defect::kLosesFirstBatch;
   return known_failed_start(history, faults, true).defect;
 }
 
@@ -191,7 +191,7 @@ void excuse_known_loss(Account& account) {
       account.differences.erase(missing);
       account.excuses.insert(Excuse::known_loss);
       account.note({VerdictKind::not_judged, hit.at.topic, hit.at.topic + " lacks " + quote(hit) + ".",
-                    client_defect::kLosesFirstBatch});
+                    diagnosis::client_defect::kLosesFirstBatch});
     }
   }
 }
@@ -216,13 +216,14 @@ KnownStall known_failed_start(const History& history, const FaultFacts& faults, 
       return other.api == "ACK" && other.time_ns > one.time_ns && other.topics == one.topics &&
              other.group == one.group;
     };
-    return one.hit && one.api == "SUBSCRIBE" && !one.handled && is_pulsar_cpp(software_of(one, history)) &&
+    return one.hit && one.api == "SUBSCRIBE" && !one.handled &&
+           diagnosis::is_pulsar_cpp(software_of(one, history)) &&
            is_only_subscription(one, history, faults.error_delay_ns) &&
            (!must_last || std::ranges::none_of(history.requests, is_later_work));
   };
   const auto hit = std::ranges::find_if(history.requests, shows_it);
   if (!faults.gives_retriable_error || hit == history.requests.end()) return {};
-  return {client_defect::kSubscribesOnce, hit->pid};
+  return {diagnosis::client_defect::kSubscribesOnce, hit->pid};
 }
 
 bool explains_undone_work(const KnownStall& stall, const Baseline& baseline, const History& history,

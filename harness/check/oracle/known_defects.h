@@ -1,4 +1,4 @@
-// Finds the defects of harness/core/timeline/client_defects.h in the history of a run.
+// Finds the defects of harness/core/diagnosis/client_defects.h in the history of a run.
 #pragma once
 
 #include <string>

@@ -9,7 +9,7 @@
 #include <bit>
 #include <cmath>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/formats/text/calendar.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/registry/protobuf/literals.h"

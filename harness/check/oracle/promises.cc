@@ -9,7 +9,7 @@
 #include <set>
 
 #include "harness/check/oracle/parts.h"
-#include "harness/core/timeline/glob.h"
+#include "harness/core/text/glob.h"
 #include "sim/formats/text/nearest_name.h"
 #include "sim/registry/protobuf/literals.h"
 #include "sim/registry/protobuf/tokenizer.h"

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "harness/check/oracle/excuses.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::oracle {
 namespace {

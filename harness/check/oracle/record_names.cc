@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::oracle {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <limits>
 #include <tuple>
-#include "harness/core/timeline/glob.h"
+#include "harness/core/text/glob.h"
 
 namespace wt::harness::oracle {
 namespace {

@@ -7,7 +7,7 @@
 #include "harness/check/oracle/anomalies.h"
 #include "harness/check/oracle/expected_output.h"
 #include "harness/check/oracle/inputs.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::oracle {
 namespace {

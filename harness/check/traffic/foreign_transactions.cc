@@ -19,27 +19,26 @@ WrittenRecord aborted_record_of(const formats::Entry& entry, const RecordPositio
 
 }  // namespace
 
-void ForeignTransactions::on_append(const broker::Partition& leader, const formats::Entry& entry,
-                                    const broker::AdmissionOptions& /*sender*/) {
+void ForeignTransactions::on_append(const events::Append& event) {
   match_new_deliveries();
-  const broker::PartitionIdentity& identity = leader.identity();
-  const formats::EntryHeader& header = entry.header;
+  const broker::PartitionIdentity& identity = event.leader.identity();
+  const formats::EntryHeader& header = event.entry.header;
   Log& log = logs_[{identity.topic, identity.index}];
   if (log.topic_id != identity.topic_id) log = {.topic_id = identity.topic_id};
   // The log refuses a deposed leader, and gives the position of a failed append to the next one.
-  if (leader.leader_epoch() < log.leader_epoch) return;
-  log.leader_epoch = leader.leader_epoch();
+  if (event.leader.leader_epoch() < log.leader_epoch) return;
+  log.leader_epoch = event.leader.leader_epoch();
   log.by_offset.erase(log.by_offset.lower_bound(header.base_offset), log.by_offset.end());
   log.by_ordinal.erase(log.by_ordinal.lower_bound(header.base_ordinal), log.by_ordinal.end());
   if (!header.transactional) return;
   if (header.control) {
     const auto ended = log.open.extract(broker::owner_of(header));
-    if (ended.empty() || is_commit_marker(entry)) return;
+    if (ended.empty() || is_commit_marker(event.entry)) return;
     for (const WrittenPtr& written : ended.mapped()) written->is_aborted = true;
     history_.visible_aborts.emplace(identity.topic, header.kind == formats::PayloadKind::kPulsarEntry);
     return;
   }
-  const auto written = std::make_shared<Written>(Written{entry});
+  const auto written = std::make_shared<Written>(Written{event.entry});
   log.by_offset[header.base_offset] = log.by_ordinal[header.base_ordinal] = written;
   log.open[broker::owner_of(header)].push_back(written);
 }

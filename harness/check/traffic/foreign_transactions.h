@@ -7,18 +7,21 @@
 #include <vector>
 
 #include "harness/check/traffic/history.h"
+#include "sim/broker/events.h"
 #include "sim/broker/partition.h"
-#include "sim/faults/observation.h"
 
 namespace wt::harness::traffic {
 
 // It sets Delivery::aborted_record and History::visible_aborts.
-class ForeignTransactions final : private Observer {
+class ForeignTransactions final : public Observer {
  public:
-  ForeignTransactions(Kernel& kernel, History& history) : history_(history), observation_(kernel, *this) {}
+  ForeignTransactions(Kernel& kernel, History& history)
+      : history_(history), observation_(kernel.observers(), *this) {}
 
   // The run must be over.
   void finish();
+
+  void on_append(const events::Append& event) override;
 
  private:
   struct Written {
@@ -35,8 +38,6 @@ class ForeignTransactions final : private Observer {
     std::map<broker::TransactionOwner, std::vector<WrittenPtr>> open;
   };
 
-  void on_append(const broker::Partition& leader, const formats::Entry& entry,
-                 const broker::AdmissionOptions& sender) override;
   // A position means the entry that lies there at the time of the delivery.
   void match_new_deliveries();
 

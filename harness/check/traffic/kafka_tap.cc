@@ -353,9 +353,8 @@ void KafkaTap::note_replication(const std::string& topic) {
                                  controller::allows_unclean(*image, *state)};
 }
 
-void KafkaTap::on_loss() {
+void KafkaTap::on_loss(const broker::replicated::Loss& loss) {
   using broker::replicated::LossCause;
-  const broker::replicated::Loss& loss = cluster_.replication()->oracle().losses().back();
   bool acknowledged = false;
   for (WrittenRecord& record : history_.records) {
     const RecordPosition& at = record.at;

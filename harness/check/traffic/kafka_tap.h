@@ -10,6 +10,7 @@
 #include "harness/check/traffic/history.h"
 #include "harness/check/traffic/share_tap.h"
 #include "harness/core/simulation/simulated_cluster.h"
+#include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/kafka/wire/messages/fetch.h"
@@ -18,17 +19,17 @@
 
 namespace wt::harness::traffic {
 
-class KafkaTap final : public kafka::RequestWatcher {
+class KafkaTap {
  public:
   KafkaTap(cluster::Cluster& cluster, History& history) : cluster_(cluster), history_(history) {}
 
-  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
-  void on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
-  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
+  void on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
+  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
   // A fault rule has acted on the Produce that this connection has in progress.
   void on_hit(std::uint64_t connection);
   // The replicated log has just noted a loss.
-  void on_loss();
+  void on_loss(const broker::replicated::Loss& loss);
   // The index of the request whose response was made last.
   std::size_t last_handled() const noexcept { return last_handled_; }
   // Marks the writes of transactions that have ended without a commit as aborted, and those with acks=0 that

@@ -9,6 +9,8 @@
 #include "sim/config/values.h"
 #include "sim/controller/configs.h"
 #include "sim/faults/points.h"
+#include "sim/kafka/server/seen_request.h"
+#include "sim/pulsar/handlers/response_faults.h"
 
 namespace wt::harness::traffic {
 namespace {
@@ -29,30 +31,48 @@ void add_loaded_records(SimulatedCluster& simulated, History& history) {
 
 Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
     : simulated_(simulated), planned_rules_(planned_rules) {
-  simulated_.cluster().controls().watcher = &kafka_;
-  simulated_.kernel().trace().observe(this);
   if (simulated_.cluster().border().is_kop()) foreign_transactions_.emplace(simulated_.kernel(), history_);
+  observation_.emplace(simulated_.kernel().observers(), *this);
+}
+
+void Taps::on_kafka_arrival(const events::KafkaArrival& event) {
+  kafka_.on_request(kafka::seen_request(event.request), event.request.request.body);
+}
+
+void Taps::on_kafka_result(const events::KafkaResult& event) {
+  kafka_.on_result(kafka::seen_header(event.request), event.reply.body);
+}
+
+void Taps::on_kafka_response(const events::KafkaResponse& event) {
+  if (event.reply.kind == kafka::Reply::Kind::answer)
+    kafka_.on_answer(kafka::seen_header(event.request), event.reply.body);
+}
+
+void Taps::on_unsupported_version(const events::UnsupportedVersion& event) {
+  if (const kafka::ApiSpec* const api = kafka::find_api(event.api_key))
+    history_.unsupported_versions[std::string(api->name)] = event.api_version;
+}
+
+void Taps::on_pulsar_arrival(const events::PulsarArrival& event) {
+  pulsar_.on_command(event.subject.connection);
+}
+
+void Taps::on_log_loss(const events::LogLoss& event) {
+  if (!event.has_grown) kafka_.on_loss(event.loss);
 }
 
 // A request passes its fault point in the same step in which a tap sees it or its result.
-void Taps::on_record(const TraceRecord& record) {
-  if (record.label->name == std::string_view("pulsar.command")) return pulsar_.on_command(record.a);
-  if (record.label->name == std::string_view("replica.loss")) return kafka_.on_loss();
-  if (record.label->name == std::string_view("kafka.refused.version")) {
-    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(record.b >> 16)))
-      history_.unsupported_versions[std::string(api->name)] = static_cast<std::int16_t>(record.b);
-    return;
-  }
-  if (record.label->name != std::string_view("fault.hit") || history_.requests.empty()) return;
-  const auto action = static_cast<FaultAction>(record.c);
-  if (action == FaultAction::observe) return;
+void Taps::on_fault_hit(const events::FaultHit& hit) {
+  const FaultAction action = hit.fault.action;
+  const std::uint64_t point = hit.site.point->hash;
+  if (action == FaultAction::observe || history_.requests.empty()) return;
   const bool answered =
-      record.b == "kafka.request.answered"_point.hash || record.b == "kafka.fetch.read"_point.hash;
-  if (!answered && record.b != "kafka.request.received"_point.hash &&
-      record.b != "pulsar.command.received"_point.hash)
+      point == "kafka.request.answered"_point.hash || point == "kafka.fetch.read"_point.hash;
+  if (!answered && point != "kafka.request.received"_point.hash &&
+      point != "pulsar.command.received"_point.hash)
     return;
   ClientRequest& request = answered ? history_.requests[kafka_.last_handled()] : history_.requests.back();
-  if (!request.hit && (record.a <= planned_rules_ || later_rules_.contains(record.a))) {
+  if (!request.hit && (hit.fault.rule <= planned_rules_ || later_rules_.contains(hit.fault.rule))) {
     request.hit = true;
     if (request.writes()) request.pulsar ? pulsar_.on_hit() : kafka_.on_hit(request.connection);
   }
@@ -62,10 +82,9 @@ void Taps::on_record(const TraceRecord& record) {
 }
 
 History& Taps::stop() {
-  if (std::exchange(is_stopped_, true)) return history_;
+  if (!observation_) return history_;
+  observation_.reset();
   Kernel& kernel = simulated_.kernel();
-  kernel.trace().unobserve(this);
-  simulated_.cluster().controls().watcher = nullptr;
   if (foreign_transactions_) foreign_transactions_->finish();
   foreign_transactions_.reset();
   history_.end_ns = kernel.now() - kernel.epoch();

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "sim/cluster/transactions.h"
+#include "sim/kafka/transactions/coordinator.h"
 #include "sim/kafka/transactions/shard.h"
 
 namespace wt::harness::check {
@@ -28,13 +29,7 @@ bool lists(const cluster::TransactionView& transaction, const Place& place) {
 }  // namespace
 
 DeposedWatch::DeposedWatch(cluster::Cluster& cluster, const clients::History& history)
-    : cluster_(cluster), history_(history) {
-  cluster_.controls().coordinator_watcher = this;
-}
-
-DeposedWatch::~DeposedWatch() {
-  cluster_.controls().coordinator_watcher = nullptr;
-}
+    : cluster_(cluster), history_(history) {}
 
 std::int32_t& DeposedWatch::writers_epoch(const kafka::TransactionShard& shard,
                                           std::string_view transactional_id) {
@@ -42,17 +37,17 @@ std::int32_t& DeposedWatch::writers_epoch(const kafka::TransactionShard& shard,
   return writers_epochs_[{topic == nullptr ? Uuid() : topic->topic_id, std::string(transactional_id)}];
 }
 
-void DeposedWatch::on_write(const kafka::TransactionShard& shard, std::string_view transactional_id) {
-  std::int32_t& highest = writers_epoch(shard, transactional_id);
-  highest = std::max(highest, shard.log().leader_epoch());
+void DeposedWatch::on_transaction_write(const events::TransactionWrite& event) {
+  std::int32_t& highest = writers_epoch(event.shard, event.transactional_id);
+  highest = std::max(highest, event.shard.log().leader_epoch());
 }
 
-void DeposedWatch::on_confirmation(const kafka::TransactionShard& shard,
-                                   const kafka::Confirmation& confirmation) {
-  if (writers_epoch(shard, confirmation.transactional_id) <= shard.log().leader_epoch()) return;
+void DeposedWatch::on_transaction_confirmed(const events::TransactionConfirmed& event) {
+  const kafka::Confirmation& confirmation = event.confirmation;
+  if (writers_epoch(event.shard, confirmation.transactional_id) <= event.shard.log().leader_epoch()) return;
   clients::StaleConfirmation& stale = confirmations_.emplace_back();
   stale.transactional_id = confirmation.transactional_id;
-  stale.broker = shard.host().id();
+  stale.broker = event.shard.host().id();
   stale.producer_id = confirmation.producer.id;
   stale.epoch = confirmation.producer.epoch;
   for (const kafka::TransactionPartition& one : confirmation.partitions)

@@ -11,7 +11,7 @@
 
 #include "harness/check/history/history_deposed.h"
 #include "sim/cluster/cluster.h"
-#include "sim/kafka/transactions/watcher.h"
+#include "sim/kafka/events.h"
 
 namespace wt::harness::check {
 
@@ -24,19 +24,15 @@ struct HangingTransaction {
   std::int32_t coordinator_epoch = -1;
 };
 
-class DeposedWatch final : public kafka::CoordinatorWatcher {
+class DeposedWatch final : public Observer {
  public:
   DeposedWatch(cluster::Cluster& cluster, const clients::History& history);
-  ~DeposedWatch() override;
-  DeposedWatch(const DeposedWatch&) = delete;
-  DeposedWatch& operator=(const DeposedWatch&) = delete;
 
   const std::vector<clients::StaleConfirmation>& confirmations() const noexcept { return confirmations_; }
   std::vector<HangingTransaction> find_hanging() const;
 
-  void on_write(const kafka::TransactionShard& shard, std::string_view transactional_id) override;
-  void on_confirmation(const kafka::TransactionShard& shard,
-                       const kafka::Confirmation& confirmation) override;
+  void on_transaction_write(const events::TransactionWrite& event) override;
+  void on_transaction_confirmed(const events::TransactionConfirmed& event) override;
 
  private:
   // Returns the highest leader epoch in which a coordinator has written for the id.
@@ -46,6 +42,7 @@ class DeposedWatch final : public kafka::CoordinatorWatcher {
   const clients::History& history_;
   std::map<std::pair<Uuid, std::string>, std::int32_t> writers_epochs_;  // By the log's topic and the id.
   std::vector<clients::StaleConfirmation> confirmations_;
+  wt::Observation observation_{cluster_.kernel().observers(), *this};
 };
 
 }  // namespace wt::harness::check

@@ -10,8 +10,10 @@
 
 #include "harness/check/witness/append_log.h"
 #include "harness/check/witness/request_watch.h"
-#include "sim/faults/observer.h"
+#include "sim/faults/events.h"
 #include "sim/faults/rules.h"
+#include "sim/kafka/events.h"
+#include "sim/pulsar/events.h"
 
 namespace wt::harness::check {
 

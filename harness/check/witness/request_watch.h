@@ -10,7 +10,7 @@
 
 #include "sim/clients/history.h"
 #include "sim/cluster/json_fields.h"
-#include "sim/faults/observer.h"
+#include "sim/kafka/events.h"
 
 namespace wt::harness::check {
 

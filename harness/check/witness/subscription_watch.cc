@@ -82,14 +82,16 @@ void SubscriptionWatch::note_passed(const broker::Partition& leader,
   for (const std::uint32_t send : due) passed->second.sends.erase(send);
 }
 
-void SubscriptionWatch::see_move(const broker::Partition& leader, const pulsar::Subscription& subscription,
-                                 const CursorMove& move) {
-  if (move.cause == CursorMove::Cause::seek || (move.cause == CursorMove::Cause::trim && move.to > 0))
+void SubscriptionWatch::see_move(const events::CursorMove& move) {
+  const broker::Partition& leader = move.leader;
+  const pulsar::Subscription& subscription = move.subscription;
+  if (move.cause == events::CursorMove::Cause::seek ||
+      (move.cause == events::CursorMove::Cause::trim && move.to > 0))
     return note_passed(leader, subscription);
   const bool has_expired =
-      move.cause == CursorMove::Cause::time_to_live
+      move.cause == events::CursorMove::Cause::time_to_live
           ? move.to > subscription.shared_cursor()->acks().mark() && has_outlived(leader, move.to - 1)
-          : move.cause == CursorMove::Cause::inactivity && has_been_idle(leader, subscription);
+          : move.cause == events::CursorMove::Cause::inactivity && has_been_idle(leader, subscription);
   if (has_expired)
     excuses_.see_moved_subscription(clients::Gap::intervention,
                                     "a policy has let '" + subscription.name() + "' or its messages expire",

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/check/witness/settings_watch.h"
+#include "sim/pulsar/events.h"
 
 namespace wt::harness::check {
 
@@ -20,8 +21,7 @@ class SubscriptionWatch {
   void see_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
                     std::int64_t ordinal);
   // An expiry becomes an excuse only if its subject is old enough.
-  void see_move(const broker::Partition& leader, const pulsar::Subscription& subscription,
-                const CursorMove& move);
+  void see_move(const events::CursorMove& move);
   // Sets `Delivery::by_owner` unless a former owner may have sent the message.
   void attribute();
 

@@ -150,12 +150,13 @@ void Witness::see_losses() {
 
 // --- appends ---
 
-void Witness::on_kafka_send(std::uint32_t send, std::uint64_t connection, std::int32_t correlation_id) {
-  kafka_sends_[{connection, correlation_id}] = send;
+void Witness::on_kafka_send(const events::KafkaSend& event) {
+  kafka_sends_[{event.connection, event.correlation_id}] = event.send;
 }
 
-void Witness::on_pulsar_send(std::uint32_t send, const Slice& entry) {
-  if (send != 0) pulsar_sends_[{history_.writes[send - 1].place, hash_text(entry.text())}] = send;
+void Witness::on_pulsar_send(const events::PulsarSend& event) {
+  if (event.send != 0)
+    pulsar_sends_[{history_.writes[event.send - 1].place, hash_text(event.entry.text())}] = event.send;
 }
 
 History::Origin Witness::origin_of(std::uint64_t connection, std::string_view client_id) const {
@@ -196,10 +197,11 @@ Sender Witness::sender_of(const broker::Partition& leader, const formats::Entry&
   return sender;
 }
 
-void Witness::on_append(const broker::Partition& leader, const formats::Entry& entry,
-                        const broker::AdmissionOptions& sender) {
+void Witness::on_append(const events::Append& event) {
+  const broker::Partition& leader = event.leader;
+  const formats::Entry& entry = event.entry;
   if (!entry.header.control && controller::is_internal_topic(leader.identity().topic)) {
-    if (sender.writer != broker::Writer::broker)
+    if (event.sender.writer != broker::Writer::broker)
       excuses_.see_damage(Gap::intervention, "somebody has written into " + leader.identity().topic, {});
     return;
   }
@@ -215,16 +217,18 @@ void Witness::on_append(const broker::Partition& leader, const formats::Entry& e
   const bool verifies =
       broker == nullptr || controller::broker_configs(broker->image(), broker->id())
                                .get(config::broker::kTransactionPartitionVerificationEnable);
-  excuses_.see_append(place, appends_.add(leader, entry, sender_of(leader, entry, sender)), verifies);
+  excuses_.see_append(place, appends_.add(leader, entry, sender_of(leader, entry, event.sender)), verifies);
 }
 
-void Witness::on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) {
-  if (!controller::is_internal_topic(leader.identity().topic)) appends_.note_stored(leader, offset, entries);
+void Witness::on_append_stored(const events::AppendStored& event) {
+  if (!controller::is_internal_topic(event.leader.identity().topic))
+    appends_.note_stored(event.leader, event.offset, event.entries);
 }
 
 // --- removals ---
 
-void Witness::on_trim(const broker::Partition& leader) {
+void Witness::on_trim(const events::Trim& event) {
+  const broker::Partition& leader = event.leader;
   const broker::PartitionIdentity& identity = leader.identity();
   if (controller::is_internal_topic(identity.topic) || deleted_ids_.contains(identity.topic_id)) return;
   retention_.see_trim(leader, ++history_.last);
@@ -234,19 +238,21 @@ void Witness::on_trim(const broker::Partition& leader) {
   known_.trimmed_from.try_emplace(identity.topic, history_.last);
 }
 
-void Witness::on_topic_deletion(const controller::DeleteTopics& request) {
-  for (const controller::DeleteTopics::Topic& topic : request.topics) {
+void Witness::on_topic_deletion(const events::TopicDeletion& event) {
+  for (const controller::DeleteTopics::Topic& topic : event.request.topics) {
     if (topic.name) doomed_names_.insert(controller::kafka_topic_name(*topic.name));
     doomed_ids_.insert(topic.topic_id);
   }
 }
 
-void Witness::on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) {
+void Witness::on_metadata_commit(const events::MetadataCommit& event) {
   see_losses();
-  controller::MetadataImage::for_each_changed_topic(before, now, [&](const auto* old, const auto* topic) {
-    if (topic == nullptr) see_deleted(*old, now.end_offset());
-  });
-  settings_.see(before, now, ++history_.last);
+  controller::MetadataImage::for_each_changed_topic(event.before, event.now,
+                                                    [&](const auto* old, const auto* topic) {
+                                                      if (topic == nullptr)
+                                                        see_deleted(*old, event.now.end_offset());
+                                                    });
+  settings_.see(event.before, event.now, ++history_.last);
 }
 
 void Witness::see_deleted(const controller::TopicState& topic, controller::MetadataOffset metadata_end) {
@@ -333,7 +339,8 @@ void Witness::see_permissions(const kafka::RequestContext& request) {
   for (const auto& one : *election->topic_partitions) permit_election(request, one.topic);
 }
 
-void Witness::on_kafka_request(const kafka::RequestContext& request) {
+void Witness::on_kafka_request(const events::KafkaRequest& event) {
+  const kafka::RequestContext& request = event.request;
   offsets_.see_request(request, note_time());
   see_permissions(request);
   const auto [known, is_new] = interfering_apis_.try_emplace(request.request.api->key);
@@ -347,14 +354,14 @@ void Witness::on_kafka_request(const kafka::RequestContext& request) {
   for (const std::string& group : names.groups) known_.moved_share_groups.try_emplace(group);
 }
 
-void Witness::on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
-                               std::int64_t /*offset*/) {
-  offsets_.see_expiry(std::string(group), {std::string(topic), partition}, note_time());
+void Witness::on_offset_expiry(const events::OffsetExpiry& event) {
+  offsets_.see_expiry(std::string(event.group), {std::string(event.topic), event.partition}, note_time());
 }
 
-void Witness::on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
-  const auto producer = clients::command_in<pulsar::CommandProducer>(frame);
-  const auto consumer = clients::command_in<pulsar::CommandSubscribe>(frame);
+void Witness::on_pulsar_setup(const events::PulsarSetup& event) {
+  const pulsar::CommandSubject& subject = event.subject;
+  const auto producer = clients::command_in<pulsar::CommandProducer>(event.frame);
+  const auto consumer = clients::command_in<pulsar::CommandSubscribe>(event.frame);
   if ((producer && producer->schema) || (consumer && consumer->schema) ||
       subject.command.type == pulsar::CommandType::get_or_create_schema)
     known_.schemas_unknown_from.try_emplace(subject.topic, ++history_.last);
@@ -364,38 +371,39 @@ void Witness::on_pulsar_command(const pulsar::CommandSubject& subject, const pul
                                     {subject.topic, subject.partition}, subject.subscription);
 }
 
-std::size_t Witness::begin_call(std::vector<clients::Audit::RegistryCall>& calls, std::string_view subject) {
-  calls_.emplace_back(&calls, calls.size());
+void Witness::begin_call(std::uint64_t number, std::vector<clients::Audit::RegistryCall>& calls,
+                         std::string_view subject) {
+  calls_[number] = {&calls, calls.size()};
   calls.emplace_back().subject = subject;
   calls.back().begun = ++history_.last;
-  return calls_.size();
 }
 
-std::size_t Witness::on_registry_request(const wt::http::Request& request, std::string_view subject) {
-  const std::size_t number = begin_call(known_.registry_calls, subject);
+void Witness::on_registry_request(const events::RegistryRequest& event) {
+  begin_call(event.call, known_.registry_calls, event.subject);
   clients::Audit::RegistryCall& call = known_.registry_calls.back();
-  call.method = request.method;
-  call.path = request.target;
-  call.body = request.body;
-  return number;
+  call.method = event.request.method;
+  call.path = event.request.target;
+  call.body = event.request.body;
 }
 
-std::size_t Witness::on_schema_deletion(std::string_view topic) {
-  return begin_call(known_.schema_deletions, topic);
+void Witness::on_schema_deletion(const events::SchemaDeletion& event) {
+  begin_call(event.call, known_.schema_deletions, event.topic);
 }
 
-void Witness::on_response(std::size_t request, const wt::http::Response& response) {
-  if (request == 0) return;
-  const auto& [calls, index] = calls_.at(request - 1);
-  clients::Audit::RegistryCall& call = calls->at(index);
-  call.status = response.status;
-  call.response = response.body;
+void Witness::on_schema_response(const events::SchemaResponse& event) {
+  const auto begun = calls_.extract(event.call);
+  if (begun.empty()) return;
+  clients::Audit::RegistryCall& call = begun.mapped().first->at(begun.mapped().second);
+  call.status = event.response.status;
+  call.response = event.response.body;
   call.ended = ++history_.last;
 }
 
 // --- faults and interventions ---
 
-void Witness::on_fault(const FaultSite& site, const FaultDecision& fault) {
+void Witness::on_fault_hit(const events::FaultHit& event) {
+  const FaultSite& site = event.site;
+  const FaultDecision& fault = event.fault;
   constexpr std::int32_t kShareFetchKey = 78;
   const FaultPoint& point = *site.point;
   if (point.protocol == FaultProtocol::kafka &&

@@ -1,5 +1,5 @@
 // Observes a cluster for the judge. It knows what has happened only from the events of
-// sim/faults/observer.h, and so treats steps, a campaign's calls, real clients and loaded files alike.
+// sim/kernel/observer.h, and so treats steps, a campaign's calls, real clients and loaded files alike.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,12 @@
 #include "harness/check/witness/offset_watch.h"
 #include "harness/check/witness/restart_watch.h"
 #include "harness/check/witness/subscription_watch.h"
-#include "sim/faults/observation.h"
+#include "sim/clients/events.h"
+#include "sim/controller/events.h"
+#include "sim/faults/events.h"
+#include "sim/kafka/events.h"
+#include "sim/pulsar/events.h"
+#include "sim/registry/events.h"
 
 namespace wt::harness::check {
 
@@ -44,41 +49,34 @@ class Witness final : public Observer {
   const DeposedWatch& deposed() const noexcept { return deposed_; }
   bool is_damaged(const std::string& topic) const { return damaged_.contains(topic); }
 
-  void on_kafka_send(std::uint32_t send, std::uint64_t connection, std::int32_t correlation_id) override;
-  void on_pulsar_send(std::uint32_t send, const Slice& entry) override;
-  void on_kafka_arrival(const kafka::RequestContext& request) override { requests_.see_arrival(request); }
-  void on_kafka_request(const kafka::RequestContext& request) override;
-  void on_kafka_response(const kafka::RequestContext& request, const kafka::Reply& reply) override {
-    requests_.see_response(request, reply);
+  void on_kafka_send(const events::KafkaSend& event) override;
+  void on_pulsar_send(const events::PulsarSend& event) override;
+  void on_kafka_arrival(const events::KafkaArrival& event) override { requests_.see_arrival(event.request); }
+  void on_kafka_request(const events::KafkaRequest& event) override;
+  void on_kafka_response(const events::KafkaResponse& event) override {
+    requests_.see_response(event.request, event.reply);
   }
-  void on_pulsar_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
-  std::size_t on_registry_request(const wt::http::Request& request, std::string_view subject) override;
-  std::size_t on_schema_deletion(std::string_view topic) override;
-  void on_response(std::size_t request, const wt::http::Response& response) override;
-  void on_append(const broker::Partition& leader, const formats::Entry& entry,
-                 const broker::AdmissionOptions& sender) override;
-  void on_stored(const broker::Partition& leader, std::int64_t offset, std::size_t entries) override;
-  void on_trim(const broker::Partition& leader) override;
-  void on_out_of_order(const broker::Partition& leader, const formats::Entry& batch,
-                       const broker::AdmissionOptions& /*sender*/) override {
-    restarts_.see_out_of_order(leader, batch.header);
+  void on_pulsar_setup(const events::PulsarSetup& event) override;
+  void on_registry_request(const events::RegistryRequest& event) override;
+  void on_schema_deletion(const events::SchemaDeletion& event) override;
+  void on_schema_response(const events::SchemaResponse& event) override;
+  void on_append(const events::Append& event) override;
+  void on_append_stored(const events::AppendStored& event) override;
+  void on_trim(const events::Trim& event) override;
+  void on_out_of_order_batch(const events::OutOfOrderBatch& event) override {
+    restarts_.see_out_of_order(event.leader, event.batch.header);
   }
-  void on_restart(const broker::Partition& replica, const broker::ProducerStates& forgotten) override {
-    restarts_.see_restart(replica, forgotten);
+  void on_replica_restart(const events::ReplicaRestart& event) override {
+    restarts_.see_restart(event.replica, event.forgotten);
   }
-  void on_offset_expiry(std::string_view group, std::string_view topic, std::int32_t partition,
-                        std::int64_t offset) override;
-  void on_cursor_move(const broker::Partition& leader, const pulsar::Subscription& subscription,
-                      const CursorMove& move) override {
-    subscriptions_.see_move(leader, subscription, move);
+  void on_offset_expiry(const events::OffsetExpiry& event) override;
+  void on_cursor_move(const events::CursorMove& move) override { subscriptions_.see_move(move); }
+  void on_dispatch(const events::Dispatch& event) override {
+    subscriptions_.see_delivery(event.leader, event.subscription, event.ordinal);
   }
-  void on_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
-                   std::int64_t ordinal, std::uint32_t /*redeliveries*/) override {
-    subscriptions_.see_delivery(leader, subscription, ordinal);
-  }
-  void on_topic_deletion(const controller::DeleteTopics& request) override;
-  void on_metadata(const controller::MetadataImage& before, const controller::MetadataImage& now) override;
-  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
+  void on_topic_deletion(const events::TopicDeletion& event) override;
+  void on_metadata_commit(const events::MetadataCommit& event) override;
+  void on_fault_hit(const events::FaultHit& event) override;
   void on_intervention(const Intervention& intervention) override;
 
  private:
@@ -96,7 +94,8 @@ class Witness final : public Observer {
   void see_deleted(const controller::TopicState& topic, controller::MetadataOffset metadata_end);
   void see_successors();
   void see_losses();
-  std::size_t begin_call(std::vector<clients::Audit::RegistryCall>& calls, std::string_view subject);
+  void begin_call(std::uint64_t number, std::vector<clients::Audit::RegistryCall>& calls,
+                  std::string_view subject);
 
   cluster::Cluster& cluster_;
   clients::History& history_;
@@ -115,7 +114,7 @@ class Witness final : public Observer {
   std::map<std::pair<std::uint64_t, std::int32_t>, std::uint32_t>
       kafka_sends_;  // By connection and correlation id.
   std::map<std::pair<Place, std::uint64_t>, std::uint32_t> pulsar_sends_;  // By the hash of the entry.
-  std::vector<std::pair<std::vector<clients::Audit::RegistryCall>*, std::size_t>> calls_;
+  std::map<std::uint64_t, std::pair<std::vector<clients::Audit::RegistryCall>*, std::size_t>> calls_;
   std::multiset<std::string> doomed_names_;  // Somebody has asked to delete these topics.
   std::set<Uuid> doomed_ids_;
   std::map<Uuid, clients::History::Moment> deleted_ids_;
@@ -128,7 +127,7 @@ class Witness final : public Observer {
   std::int64_t seen_losses_ = 0;
   clients::History::Moment losses_seen_at_ = 0;
   std::vector<std::pair<clients::Scope, std::string>> unexplained_losses_;
-  wt::Observation observation_{cluster_.kernel(), *this};
+  wt::Observation observation_{cluster_.kernel().observers(), *this};
 };
 
 // Returns how many bookies may lack entries that they have acknowledged.

@@ -11,7 +11,7 @@
 #include "harness/check/oracle/serial_ids.h"
 #include "harness/cli/launch/command_name.h"
 #include "harness/cli/launch/command_run.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/process/supervisor/shared_lines.h"
 #include "harness/search/virtual_runner.h"

@@ -17,7 +17,7 @@
 #include "harness/cli/launch/service_player.h"
 #include "harness/cli/linux/explore_arguments.h"
 #include "harness/cli/linux/search_options.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/test_run.h"
 #include "harness/search/console.h"
 #include "harness/search/known_findings.h"

@@ -14,7 +14,7 @@
 #include "harness/cli/linux/search_options.h"
 #include "harness/cli/unknown_option.h"
 #include "harness/core/journal/text_file.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/config/named_options.h"
 #include "harness/host/system/resources.h"
 #include "harness/process/supervisor/addresses.h"

@@ -13,7 +13,7 @@
 #include "harness/core/report/pages.h"
 #include "harness/core/report/partition_samples.h"
 #include "harness/core/simulation/replay_session.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/core/timeline/timeline.h"
 #include "sim/cluster/replication.h"
 #include "sim/formats/compression/compression.h"
@@ -119,7 +119,7 @@ class ObservedRun final : public OutputReceiver {
     result_ = replay_on(simulated, journal, replay_options);
     if (is_page_) samples_.sample_all();
     timeline_.give_up_lost();
-    troubles_ = timeline_.diagnose(kAtTheEnd);
+    troubles_ = timeline_.diagnose(diagnosis::kAtTheEnd);
     if (const cluster::Replication* const replication = simulated.cluster().replication()) {
       for (const auto& loss : replication->oracle().losses()) lost_acknowledged_ += loss.acknowledged;
     }
@@ -136,7 +136,7 @@ class ObservedRun final : public OutputReceiver {
   const PartitionSamples& samples() const noexcept { return samples_; }
   const ReplayResult& result() const noexcept { return result_; }
   std::int64_t lost_acknowledged() const noexcept { return lost_acknowledged_; }
-  const std::vector<Trouble>& troubles() const noexcept { return troubles_; }
+  const std::vector<diagnosis::Trouble>& troubles() const noexcept { return troubles_; }
   std::string notice() const { return printable(other_release_notice(result_)); }
   std::string problem() const {
     if (result_.difference && result_.made_by.empty()) return printable(result_.difference->text);
@@ -162,7 +162,7 @@ class ObservedRun final : public OutputReceiver {
   Timeline timeline_;
   PartitionSamples samples_;
   ReplayResult result_;
-  std::vector<Trouble> troubles_;
+  std::vector<diagnosis::Trouble> troubles_;
   std::int64_t lost_acknowledged_ = 0;
   std::uint64_t turns_ = 0;
   std::uint64_t leader_changes_ = 0;
@@ -179,7 +179,7 @@ std::vector<const TimelineEvent*> in_order(const EventList& list, TimeNs (*time_
 
 // Returns the place of the event at which the page opens: the failure behind the first trouble, else what
 // happened when it began, else the first failure. It is -1 for a healthy run.
-std::int64_t opening_event(const std::vector<Trouble>& troubles,
+std::int64_t opening_event(const std::vector<diagnosis::Trouble>& troubles,
                            const std::vector<const TimelineEvent*>& events) {
   const TimeNs began_ns = troubles.empty() ? 0 : troubles.front().time_ns;
   const auto end_of = [](const TimelineEvent* event) {

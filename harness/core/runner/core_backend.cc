@@ -76,7 +76,7 @@ std::string state_response(SessionCore& core, const StateWait& wait, const State
 }  // namespace
 
 CoreBackend::CoreBackend(SessionCore& core) : core_(core), timeline_(core.simulated()) {
-  core_.set_diagnosis([this] { return diagnosis_text(timeline_.diagnose(kAtTheEnd)); });
+  core_.set_diagnosis([this] { return diagnosis_text(timeline_.diagnose(diagnosis::kAtTheEnd)); });
 }
 
 CoreBackend::~CoreBackend() {

@@ -4,6 +4,7 @@
 #include "sim/cluster/key_store_configs.h"
 #include "sim/config/resolver.h"
 #include "sim/config/rows.h"
+#include "sim/kafka/groups/model/group.h"
 
 namespace wt::harness {
 namespace {
@@ -29,14 +30,14 @@ Status validate(const CoreOptions& options) {
 
 std::span<const GroupWait> group_waits() {
   using namespace config::broker;
-  const auto wait_of = [](const auto& row, Label join, bool counts_from_first_join) {
-    return GroupWait{std::string(row.name), config::default_of(row), join, counts_from_first_join};
+  const auto wait_of = [](const auto& row, kafka::GroupKind kind, bool counts_from_first_join) {
+    return GroupWait{std::string(row.name), config::default_of(row), kind, counts_from_first_join};
   };
   static const std::array kWaits = {
-      wait_of(kGroupInitialRebalanceDelayMs, "group.member.added"_label, true),
-      wait_of(kGroupConsumerAssignmentIntervalMs, "group.consumer.member"_label, false),
-      wait_of(kGroupStreamsInitialRebalanceDelayMs, "group.streams.joined"_label, true),
-      wait_of(kGroupStreamsAssignmentIntervalMs, "group.streams.joined"_label, false)};
+      wait_of(kGroupInitialRebalanceDelayMs, kafka::GroupKind::classic, true),
+      wait_of(kGroupConsumerAssignmentIntervalMs, kafka::GroupKind::consumer, false),
+      wait_of(kGroupStreamsInitialRebalanceDelayMs, kafka::GroupKind::streams, true),
+      wait_of(kGroupStreamsAssignmentIntervalMs, kafka::GroupKind::streams, false)};
   return kWaits;
 }
 

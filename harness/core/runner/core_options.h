@@ -8,6 +8,7 @@
 
 #include "harness/core/runner/runner.h"
 #include "harness/core/simulation/simulated_cluster.h"
+#include "sim/kafka/events.h"
 
 namespace wt::harness {
 
@@ -46,7 +47,7 @@ Status validate(const CoreOptions& options);
 struct GroupWait {
   std::string config;
   std::int64_t kafka_ms;
-  Label join;                   // It is traced at least when a member joins.
+  kafka::GroupKind group_kind;
   bool counts_from_first_join;  // Otherwise each join starts the wait anew.
 };
 std::span<const GroupWait> group_waits();

@@ -1,6 +1,6 @@
 #include "harness/core/runner/waiting_report.h"
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/transactions.h"
 

@@ -1,26 +1,33 @@
 #include "harness/core/timeline/cluster_events.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 #include <vector>
 
-#include "harness/core/timeline/text.h"
-#include "sim/cluster/replication.h"
-#include "sim/faults/points.h"
+#include "absl/strings/str_cat.h"
+#include "harness/core/diagnosis/log_facts.h"
+#include "harness/core/text/text.h"
+#include "sim/controller/events.h"
+#include "sim/faults/events.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/wire/command_types.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 namespace {
 
 using Kind = TimelineEvent::Kind;
 
-std::string_view point_name(std::uint64_t hash) {
-  for (const FaultPoint& point : kFaultPoints) {
-    if (point.hash == hash) return point.name;
+// " (Produce of shop)"
+std::string struck_text(const FaultSite& site) {
+  std::string request;
+  if (site.point->protocol == FaultProtocol::kafka) {
+    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(site.api_key)))
+      request = api->name;
+  } else if (const pulsar::CommandInfo* const command = pulsar::find_command(site.api_key)) {
+    request = command->name;
   }
-  return "a fault point";
+  return " (" + request + (site.client_id.empty() ? "" : " of " + std::string(site.client_id)) + ")";
 }
 
 std::string leader_text(std::int32_t leader) {
@@ -31,7 +38,6 @@ std::string leader_text(std::int32_t leader) {
 struct Changes {
   std::vector<std::string> topics;
   std::vector<std::string> leaders;
-  std::vector<std::string> leaderless;  // the partitions that have just lost their leader
 
   void add(const controller::TopicState* before, const controller::TopicState* now) {
     if (now == nullptr) return topics.push_back(before->name + " is deleted");
@@ -43,7 +49,6 @@ struct Changes {
       const controller::PartitionState& was = *before->partition(number);
       const controller::PartitionState& is = *now->partition(number);
       if (was.leader == is.leader && was.leader_epoch == is.leader_epoch) continue;
-      if (was.leader >= 0 && is.leader < 0) leaderless.push_back(now->name + "-" + std::to_string(number));
       leaders.push_back(now->name + "-" + std::to_string(number) + ": leader " + leader_text(was.leader) +
                         " → " + leader_text(is.leader) + ", epoch " + std::to_string(is.leader_epoch));
     }
@@ -62,123 +67,99 @@ std::string joined_sentences(const std::vector<std::string>& sentences) {
 
 }  // namespace
 
-std::string loss_text(const broker::replicated::Loss& loss) {
-  using broker::replicated::LossCause;
-  const char* cause = "the new leader had not fetched them";
-  if (loss.cause == LossCause::unclean_election) cause = "an unclean election";
-  if (loss.cause == LossCause::last_known_leader) cause = "the last known leader came back without them";
-  if (loss.cause == LossCause::lost_disk) cause = "the last in-sync replica came back without them";
-  return loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " + std::to_string(loss.begin) +
-         " to " + std::to_string(loss.end - 1) + " (" + cause + "); " + std::to_string(loss.acknowledged) +
-         " had been acknowledged";
+TimelineEvent& add_log_event(EventList& events, const broker::Partition& log, const std::string& what) {
+  return events.add(Kind::topic, absl::StrCat("broker ", log.identity().broker),
+                    log.identity().name() + " " + what);
 }
 
-std::string server_name(const Kernel& kernel, ProcessId process) {
-  const std::string_view name = kernel.process_name(process);
-  if (name.starts_with("broker-")) return "broker " + std::string(name.substr(name.find('-') + 1));
-  if (name.starts_with("controller-")) return "controller " + std::string(name.substr(name.find('-') + 1));
-  return name == "controller" || name == "registry" ? std::string(name) : "";
-}
-
-bool ClusterEvents::on_record(const TraceRecord& record) {
-  switch (record.label->hash) {
-    case ("process.start"_label).hash():
-      add_process(record.actor, "starts");
-      return true;
-    case ("process.kill"_label).hash():
-      add_process(record.actor, "is down");
-      return true;
-    case ("network.block"_label).hash():
-      history_.links_hold_back = true;
-      return true;
-    case ("process.pause"_label).hash():
-      add_process(record.actor, "is paused");
-      return true;
-    case ("process.resume"_label).hash():
-      add_process(record.actor, "resumes");
-      return true;
-    case ("fault.hit"_label).hash():
-      add_hit(record);
-      return true;
-    case ("quorum.active"_label).hash():
-      add_process(record.actor, "leads the quorum in epoch " + std::to_string(record.a));
-      // It may have committed changes that its predecessor left unfinished.
-      compare_metadata();
-      return true;
-    case ("quorum.resigned"_label).hash():
-      add_process(record.actor, "stops leading the quorum");
-      return true;
-    case ("controller.batch.applied"_label).hash():
-      compare_metadata();
-      return true;
-    case ("replica.loss"_label).hash():
-      add_loss(record, false);
-      return true;
-    case ("replica.loss.grown"_label).hash():
-      add_loss(record, true);
-      return true;
-    case ("replica.truncated"_label).hash():
-      add_partition(record, "is truncated to offset " + std::to_string(record.b));
-      return true;
-    case ("partition.duplicate"_label).hash():
-      if (TimelineEvent* const event =
-              add_partition(record, "receives a duplicate of the batch at offset " +
-                                        std::to_string(record.b) + " and does not store it again"))
-        event->rare = true;
-      return true;
-    case ("disk.failed"_label).hash():
-      add_process(record.actor, "cannot write to its disk and halts");
-      return true;
-    case ("partition.retention"_label).hash():
-      add_partition(record, "begins at offset " + std::to_string(record.b) + ": retention");
-      return true;
-    case ("pulsar.producer.kafka_format"_label).hash():
-      add_partition(record, "has the format kafka: no Pulsar producer should write there");
-      return true;
-    case ("pulsar.entry.unconvertible"_label).hash():
-      add_partition(record, "receives a Pulsar message that cannot be decoded: Kafka consumers skip it");
-      return true;
-    case ("pulsar.entry.chunked"_label).hash():
-      add_partition(record, "receives a chunked Pulsar message: Kafka consumers cannot reassemble it");
-      return true;
-    default:
-      return false;
-  }
-}
-
-void ClusterEvents::add_process(ProcessId process, std::string_view what) {
-  const std::string name = server_name(cluster_.kernel(), process);
+void ClusterEvents::add_process(ProcessId process, std::string_view what, bool failed) {
+  const std::string name = diagnosis::server_name(cluster_.kernel(), process);
   if (name.empty()) return;
   TimelineEvent& event = events_.add(Kind::broker, name, what);
-  event.failed = what == "is down";
-  if (!name.starts_with("broker ")) return;
-  event.broker = std::atoi(name.c_str() + name.find(' '));
-  if (event.failed) history_.broker_down_ns = event.time_ns;
+  event.failed = failed;
+  event.broker = diagnosis::broker_of(cluster_.kernel(), process);
 }
 
-void ClusterEvents::on_intervention(const Intervention& intervention) {
-  if (intervention.kind == Intervention::Kind::stall) history_.links_hold_back = true;
-}
-
-void ClusterEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
-  if (!names_requests_ || !fault || site.api_key < 0) return;
-  std::string request;
-  if (site.point->protocol == FaultProtocol::kafka) {
-    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(site.api_key)))
-      request = api->name;
-  } else if (const pulsar::CommandInfo* const command = pulsar::find_command(site.api_key)) {
-    request = command->name;
+void ClusterEvents::on_process_change(const events::ProcessChange& change) {
+  switch (change.kind) {
+    case events::ProcessChange::Kind::started:
+      return add_process(change.process, "starts");
+    case events::ProcessChange::Kind::killed:
+      return add_process(change.process, "is down", true);
+    case events::ProcessChange::Kind::paused:
+      return add_process(change.process, "is paused");
+    case events::ProcessChange::Kind::resumed:
+      return add_process(change.process, "resumes");
   }
-  struck_ = " (" + request + (site.client_id.empty() ? "" : " of " + std::string(site.client_id)) + ")";
 }
 
-void ClusterEvents::add_hit(const TraceRecord& record) {
-  const auto action = static_cast<FaultAction>(record.c);
+void ClusterEvents::on_disk_failure(const events::DiskFailure& failure) {
+  add_process(failure.server, "cannot write to its disk and halts");
+}
+
+void ClusterEvents::on_quorum_change(const events::QuorumChange& change) {
+  if (!change.is_active) return add_process(change.server, "stops leading the quorum");
+  add_process(change.server, absl::StrCat("leads the quorum in epoch ", change.epoch));
+  // It may have committed changes that its predecessor left unfinished.
+  compare_metadata();
+}
+
+void ClusterEvents::on_link_change(const events::LinkChange& change) {
+  using Change = events::LinkChange::Kind;
+  Cut& cut = cuts_[{change.from, change.to}];
+  const bool is_of_block = change.kind == Change::blocked || change.kind == Change::unblocked;
+  (is_of_block ? cut.is_blocked : cut.is_clogged) =
+      change.kind == Change::blocked || change.kind == Change::clogged;
+  if (!cut.is_blocked && !cut.is_clogged) cuts_.erase({change.from, change.to});
+}
+
+cluster::json::array ClusterEvents::cut_links() const {
+  const auto name_of = [this](NodeId node) { return as_utf8(std::string(cluster_.links().node_name(node))); };
+  cluster::json::array out;
+  for (const auto& [ends, cut] : cuts_)
+    out.push_back(cluster::json::object{{"sender", name_of(ends.first)},
+                                        {"receiver", name_of(ends.second)},
+                                        {"blocked", cut.is_blocked},
+                                        {"clogged", cut.is_clogged}});
+  return out;
+}
+
+void ClusterEvents::on_truncation(const events::Truncation& truncation) {
+  if (!faults_only_)
+    add_log_event(events_, truncation.replica, absl::StrCat("is truncated to offset ", truncation.log_end));
+}
+
+void ClusterEvents::on_duplicate_batch(const events::DuplicateBatch& duplicate) {
+  if (faults_only_) return;
+  const std::string what = absl::StrCat("receives a duplicate of the batch at offset ", duplicate.offset,
+                                        " and does not store it again");
+  add_log_event(events_, duplicate.leader, what).rare = true;
+}
+
+void ClusterEvents::on_retention(const events::Retention& retention) {
+  if (!faults_only_)
+    add_log_event(events_, retention.leader,
+                  absl::StrCat("begins at offset ", retention.log_start, ": retention"));
+}
+
+void ClusterEvents::on_append_fenced(const events::AppendFenced& fence) {
+  if (faults_only_) return;
+  const broker::PartitionIdentity& place = fence.leader.identity();
+  const std::string what = absl::StrCat("is fenced by the storage, which takes no append to ", place.name(),
+                                        " from leader epoch ", fence.leader_epoch);
+  events_.add(Kind::broker, absl::StrCat("broker ", place.broker), what).failed = true;
+}
+
+void ClusterEvents::on_fault_hit(const events::FaultHit& hit) {
+  const FaultAction action = hit.fault.action;
   if (faults_only_ && action == FaultAction::observe) return;
-  const auto name = rule_names_.find(static_cast<RuleId>(record.a));
-  const std::string who = "rule " + (name == rule_names_.end() ? std::to_string(record.a) : name->second);
-  const std::string what = printable(std::string(point_name(record.b)) + ": " +
-                                     std::string(fault_action_name(action)) + std::exchange(struck_, ""));
+  const auto name = rule_names_.find(hit.fault.rule);
+  const std::string who =
+      "rule " + (name == rule_names_.end() ? std::to_string(hit.fault.rule) : name->second);
+  const bool names_request = names_requests_ && hit.fault && hit.site.api_key >= 0;
+  const std::string what =
+      printable(std::string(hit.site.point->name) + ": " + std::string(fault_action_name(action)) +
+                (names_request ? struck_text(hit.site) : ""));
   // Rules that keep firing, alone or in turns, get one line each until something else happens.
   constexpr std::size_t kMostRulesInTurn = 16;
   const std::deque<TimelineEvent>& all = events_.all();
@@ -188,7 +169,7 @@ void ClusterEvents::add_hit(const TraceRecord& record) {
     if (earlier.who != who || earlier.what != what) continue;
     TimelineEvent* const same = events_.change(earlier.id);
     ++same->times;
-    same->last_ns = record.time_ns;
+    same->last_ns = cluster_.kernel().now();
     return;
   }
   events_.add(Kind::rule, who, what).failed = action != FaultAction::observe;
@@ -198,13 +179,12 @@ void ClusterEvents::name_rule(RuleId rule, std::string_view name) {
   rule_names_[rule] = printable(name);
 }
 
-void ClusterEvents::add_loss(const TraceRecord& record, bool has_grown) {
-  const auto number = static_cast<std::int64_t>(record.a);
-  const std::string who = server_name(cluster_.kernel(), record.actor);
-  const std::string what = (has_grown ? "still acts as the leader, so " : "") +
-                           loss_text(cluster_.replication()->oracle().loss_at(number));
+void ClusterEvents::on_log_loss(const events::LogLoss& lost) {
+  const std::string who = diagnosis::server_name(cluster_.kernel(), lost.server);
+  const std::string what =
+      (lost.has_grown ? "still acts as the leader, so " : "") + diagnosis::loss_text(lost.loss);
   // A run of appends is one event, unless somebody may have printed that event already.
-  if (has_grown && number == last_loss_ && events_.all().back().id == last_loss_event_) {
+  if (lost.has_grown && lost.number == last_loss_ && events_.all().back().id == last_loss_event_) {
     const TimelineEvent& last = events_.all().back();
     if (last.who == who && (faults_only_ || last.time_ns == cluster_.kernel().now())) {
       events_.change(last_loss_event_)->what = printable(what);
@@ -213,7 +193,7 @@ void ClusterEvents::add_loss(const TraceRecord& record, bool has_grown) {
   }
   TimelineEvent& event = events_.add(Kind::broker, who, what);
   event.failed = true;
-  last_loss_ = number;
+  last_loss_ = lost.number;
   last_loss_event_ = event.id;
 }
 
@@ -225,17 +205,9 @@ void ClusterEvents::compare_metadata() {
     controller::MetadataImage::for_each_changed_topic(
         *image_, *now, [&](const controller::TopicState* before, const controller::TopicState* after) {
           changes.add(before, after);
-          if (after != nullptr) history_.deletions.erase(after->name);
-          if (after != nullptr) return;
-          const TroubleHistory::Deletion deletion{before->name, cluster_.kernel().now()};
-          remembered(history_.deletions, before->topic_id.text()) = deletion;
-          if (now->topic(before->name) == nullptr) remembered(history_.deletions, before->name) = deletion;
         });
   }
   image_ = std::move(now);
-  history_.metadata_changed_ns = cluster_.kernel().now();
-  for (const std::string& name : changes.leaderless)
-    remembered(history_.leaderless_since_ns, name) = cluster_.kernel().now();
   if (!changes.topics.empty() && !faults_only_)
     events_.add(Kind::topic, "controller", joined_sentences(changes.topics));
   if (changes.leaders.empty()) return;
@@ -246,19 +218,4 @@ void ClusterEvents::compare_metadata() {
   events_.add(Kind::leader, "controller", joined_sentences(changes.leaders));
 }
 
-// The record has the partition's number and the hash of its topic's name.
-TimelineEvent* ClusterEvents::add_partition(const TraceRecord& record, const std::string& what) {
-  if (image_ == nullptr || faults_only_) return nullptr;
-  // All names are hashed at once, because one clock advance can reach every partition.
-  if (!topics_.contains(record.c)) {
-    topics_.clear();
-    image_->for_each_topic(
-        [this](const controller::TopicState& topic) { topics_[hash_text(topic.name)] = topic.name; });
-  }
-  const auto topic = topics_.find(record.c);
-  if (topic == topics_.end()) return nullptr;
-  return &events_.add(Kind::topic, server_name(cluster_.kernel(), record.actor),
-                      topic->second + "-" + std::to_string(record.a) + " " + what);
-}
-
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

@@ -1,63 +1,70 @@
-// The timeline's events about servers, fault rules, topics and leaders.
+// The timeline's events about servers, links, fault rules, topics and leaders.
 #pragma once
 
 #include <map>
 #include <string>
+#include <utility>
 
 #include "harness/core/timeline/event.h"
-#include "harness/core/timeline/trouble_history.h"
-#include "sim/broker/replicated/oracle.h"
+#include "sim/broker/events.h"
 #include "sim/cluster/cluster.h"
-#include "sim/faults/observer.h"
+#include "sim/cluster/json_fields.h"
+#include "sim/network/events.h"
 
-namespace wt::harness {
-
-// "broker 3", "controller" or "registry". Empty for other processes, such as simulated clients.
-std::string server_name(const Kernel& kernel, ProcessId process);
-// The report finds the partition of a loss by the start of this text, "orders-0 lost offsets 3 to 7".
-std::string loss_text(const broker::replicated::Loss& loss);
+namespace wt::harness::timeline {
 
 class ClusterEvents final : public Observer {
  public:
   // For `faults_only` see TimelineOptions.
-  ClusterEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool faults_only)
+  ClusterEvents(cluster::Cluster& cluster, EventList& events, bool faults_only)
       : cluster_(cluster),
         events_(events),
-        history_(history),
         faults_only_(faults_only),
+        names_requests_(!faults_only),
         image_(cluster.image()) {}
 
-  // Returns false if records with that label never matter here.
-  bool on_record(const TraceRecord& record);
   // The rule's events show this name instead of its number.
   void name_rule(RuleId rule, std::string_view name);
   std::uint64_t leader_changes() const noexcept { return leader_changes_; }
   // From now on another writer lists the requests that rules strike.
   void leave_out_requests() noexcept { names_requests_ = false; }
+  // Returns the links that are blocked or clogged, as the live view lists them.
+  cluster::json::array cut_links() const;
 
-  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
-  void on_intervention(const Intervention& intervention) override;
+  void on_process_change(const events::ProcessChange& change) override;
+  void on_disk_failure(const events::DiskFailure& failure) override;
+  void on_quorum_change(const events::QuorumChange& change) override;
+  void on_metadata_applied(const events::MetadataApplied& /*batch*/) override { compare_metadata(); }
+  void on_link_change(const events::LinkChange& change) override;
+  void on_fault_hit(const events::FaultHit& hit) override;
+  void on_log_loss(const events::LogLoss& lost) override;
+  void on_truncation(const events::Truncation& truncation) override;
+  void on_duplicate_batch(const events::DuplicateBatch& duplicate) override;
+  void on_retention(const events::Retention& retention) override;
+  void on_append_fenced(const events::AppendFenced& fence) override;
 
  private:
-  void add_process(ProcessId process, std::string_view what);
-  void add_hit(const TraceRecord& record);
-  // Returns the event, or null if it is not listed.
-  TimelineEvent* add_partition(const TraceRecord& record, const std::string& what);
-  void add_loss(const TraceRecord& record, bool has_grown);
+  struct Cut {
+    bool is_blocked = false;
+    bool is_clogged = false;
+  };
+
+  void add_process(ProcessId process, std::string_view what, bool failed = false);
   void compare_metadata();
 
   cluster::Cluster& cluster_;
   EventList& events_;
-  TroubleHistory& history_;
   bool faults_only_;
-  bool names_requests_ = true;
-  std::string struck_;  // The words for the request of the next hit.
+  bool names_requests_;
   controller::ImagePtr image_;
   std::uint64_t leader_changes_ = 0;
-  std::int64_t last_loss_ = -1;  // This is the oracle's number of the loss that `last_loss_event_` reports.
+  std::int64_t last_loss_ = -1;  // This is the number of the loss that `last_loss_event_` reports.
   std::uint64_t last_loss_event_ = 0;
   std::map<RuleId, std::string> rule_names_;
-  std::map<std::uint64_t, std::string> topics_;  // by the hash of their names
+  std::map<std::pair<NodeId, NodeId>, Cut> cuts_;  // by sender and receiver
 };
 
-}  // namespace wt::harness
+// Adds "orders-0 WHAT" as an event of the log's broker.
+TimelineEvent& add_log_event(EventList& events, const broker::Partition& log, const std::string& what);
+
+}  // namespace wt::harness::timeline

@@ -1,8 +1,7 @@
 #include "harness/core/timeline/cluster_state.h"
 
-#include "harness/core/timeline/cluster_events.h"
-#include "harness/core/timeline/log_facts.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/diagnosis/log_facts.h"
+#include "harness/core/text/text.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/descriptions.h"
 #include "sim/cluster/replication.h"
@@ -47,8 +46,8 @@ std::string line_of(cluster::Cluster& cluster, const cluster::GroupView& group) 
             std::to_string(committed.offset);
     const std::int64_t lag = cluster::lag_of(cluster, committed);
     if (lag > 0) line += " of " + std::to_string(committed.offset + lag);
-    const broker::Partition* const log = leader_log(cluster, committed.topic, committed.partition);
-    if (const std::string_view left = log == nullptr ? "" : harmless_lag(*log, committed.offset);
+    const broker::Partition* const log = diagnosis::leader_log(cluster, committed.topic, committed.partition);
+    if (const std::string_view left = log == nullptr ? "" : diagnosis::harmless_lag(*log, committed.offset);
         !left.empty())
       line += " (" + std::string(left) + ")";
   }
@@ -101,7 +100,8 @@ void add_losses(const cluster::Cluster& cluster, std::string& out) {
   if (cluster.replication() == nullptr) return;
   std::size_t listed = 0;
   for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
-    if (loss.acknowledged > 0 && ++listed <= kMost) out += "  " + printable(loss_text(loss)) + "\n";
+    if (loss.acknowledged > 0 && ++listed <= kMost)
+      out += "  " + printable(diagnosis::loss_text(loss)) + "\n";
   }
   if (listed > kMost) out += "  … and " + std::to_string(listed - kMost) + " more losses\n";
 }

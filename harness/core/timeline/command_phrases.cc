@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/core/journal/json_access.h"
+#include "harness/core/text/text.h"
 #include "harness/core/timeline/command_names.h"
-#include "harness/core/timeline/text.h"
 
 namespace wt::harness {
 namespace {

@@ -2,20 +2,17 @@
 
 #include <utility>
 
-#include "sim/cluster/member_connections.h"
+#include "absl/strings/str_cat.h"
+#include "harness/core/diagnosis/membership.h"
+#include "harness/core/diagnosis/trouble_history.h"
+#include "harness/core/text/text.h"
 #include "sim/cluster/transactions.h"
-#include "sim/kafka/groups/classic/classic_group.h"
-#include "sim/kafka/groups/consumer/consumer_group.h"
+#include "sim/kafka/server/context.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 namespace {
 
 using Kind = TimelineEvent::Kind;
-
-const kafka::Group* find_group(const cluster::Cluster& cluster, const std::string& id) {
-  const auto shard = cluster::shard_with_group(cluster, id);
-  return shard == nullptr ? nullptr : shard->find(id);
-}
 
 // A member id that a coordinator made begins with the client id or the instance id. Searching all members
 // instead would be slow when thousands join at once.
@@ -29,102 +26,81 @@ std::string name_of_member(const kafka::Group& group, const std::string& member_
   return "";
 }
 
-// Clients send max.poll.interval.ms as their rebalance timeout. Returns 0 if it is not known.
-DurationNs poll_interval_of(const kafka::Group& group, const std::string& member_id) {
-  if (const auto* const classic = dynamic_cast<const kafka::ClassicGroup*>(&group)) {
-    const kafka::ClassicMember* const member = classic->members().find(member_id);
-    return member == nullptr ? 0 : from_ms(member->rebalance_timeout_ms);
-  }
-  const auto* const consumers = dynamic_cast<const kafka::ConsumerGroup*>(&group);
-  if (consumers == nullptr) return 0;
-  const auto member = consumers->members().find(member_id);
-  return member == consumers->members().end() ? 0 : from_ms(member->second.rebalance_timeout_ms);
-}
-
 }  // namespace
 
-bool CoordinatorEvents::on_record(const TraceRecord& record, const TracedTexts& texts) {
-  switch (record.label->hash) {
-    case ("group.member.added"_label).hash():
-    case ("group.streams.joined"_label).hash():
-      add_member(record, texts, "joins");
-      return true;
-    case ("group.member.removed"_label).hash():
-    case ("group.consumer.left"_label).hash():
-    case ("group.streams.left"_label).hash():
-      add_member(record, texts, "leaves");
-      return true;
-    case ("group.member.expired"_label).hash():
-    case ("group.member.late"_label).hash():
-    case ("group.consumer.fenced"_label).hash():
-    case ("group.streams.fenced"_label).hash():
-      add_member(record, texts, "times out");
-      return true;
-    case ("group.rebalance.preparing"_label).hash():
-      add_group(texts.behind(record.a), Rebalance::begins, "rebalances");
-      return true;
-    case ("group.stable"_label).hash():
-      add_group(texts.behind(record.a), Rebalance::ends, "is stable, generation " + std::to_string(record.c));
-      return true;
-    case ("group.empty"_label).hash():
-      add_group(texts.behind(record.a), Rebalance::ends, "is empty");
-      return true;
-    case ("group.consumer.epoch"_label).hash():
-    case ("group.streams.epoch"_label).hash():
-      add_group(texts.behind(record.a), Rebalance::new_epoch,
-                "rebalances, epoch " + std::to_string(record.c));
-      return true;
-    case ("transaction.state"_label).hash():
-      add_transaction(texts.behind(record.a));
-      return true;
-    default:
-      return false;
-  }
-}
-
-// A group is not found while a new coordinator replays its log, and what happened then is no news.
-void CoordinatorEvents::add_group(const std::string& id, Rebalance rebalance, std::string_view what) {
-  if (find_group(cluster_, id) != nullptr) events_.add(Kind::group, "group " + id, what);
-  // The history needs it anyway, because a new group has its first epoch before it can be found.
-  const TimeNs now_ns = cluster_.kernel().now();
-  TroubleHistory::Group& past = remembered(history_.groups, id);
-  if (rebalance != Rebalance::ends && !past.is_rebalancing) past.rebalance_ns = now_ns;
-  if (rebalance != Rebalance::begins) past.assigned_ns = now_ns;
-  past.is_rebalancing = rebalance == Rebalance::begins;
-}
-
-void CoordinatorEvents::add_member(const TraceRecord& record, const TracedTexts& texts,
-                                   std::string_view what) {
-  const std::string id = texts.behind(record.a);
-  const kafka::Group* const group = find_group(cluster_, id);
+// What a new coordinator replays is no news.
+void CoordinatorEvents::on_group_change(const events::GroupChange& change) {
+  using Change = events::GroupChange::Kind;
+  if (change.kind == Change::reconciled || change.kind == Change::replaced) return;
+  const std::string id(change.group);
+  const kafka::Group* const group = diagnosis::find_group(cluster_, id);
   if (group == nullptr) return;
-  std::string& name = remembered(members_, record.b);
-  if (name.empty()) name = name_of_member(*group, texts.behind(record.b));
-  events_.add(Kind::group, "group " + id, (name.empty() ? "a member" : name) + " " + std::string(what)).rare =
-      what == "times out";
-  TroubleHistory::Group& past = remembered(history_.groups, id);
-  const DurationNs interval_ns = poll_interval_of(*group, texts.behind(record.b));
-  if (what == "joins") {
-    remembered(poll_deadlines_ns_, record.b) = record.time_ns + interval_ns;
-  } else {
-    past.left_ns = record.time_ns;
-    // The consumer protocol traces no join, so its member may have been there from the start.
-    const auto deadline = poll_deadlines_ns_.extract(record.b);
-    past.left_by_choice =
-        record.time_ns < (deadline.empty() ? cluster_.kernel().epoch() + interval_ns : deadline.mapped());
+  std::string what = change.kind == Change::empty ? "is empty" : "rebalances";
+  if (change.kind == Change::stable) what = absl::StrCat("is stable, generation ", change.epoch);
+  if (change.kind == Change::new_epoch) absl::StrAppend(&what, ", epoch ", change.epoch);
+  if (const std::string member(change.member); !member.empty()) {
+    std::string& name = diagnosis::remembered(client_names_, member);
+    if (name.empty()) name = name_of_member(*group, member);
+    const char* const departs = change.kind == Change::left ? " leaves" : " times out";
+    what = (name.empty() ? "a member" : name) + (change.kind == Change::joined ? " joins" : departs);
   }
-  if (what == "times out") {
-    past.timed_out_ns = record.time_ns;
-    past.count_departure(record.time_ns);
-  } else if (past.timed_out_ns != record.time_ns) {
-    past.timed_out_ns = 0;
-  }
+  events_.add(Kind::group, "group " + id, what).rare = change.kind == Change::timed_out;
 }
 
-void CoordinatorEvents::add_transaction(const std::string& id) {
+void CoordinatorEvents::on_offset_expiry(const events::OffsetExpiry& expiry) {
+  const std::string who = printable("group " + std::string(expiry.group));
+  TimelineEvent* event = events_.change(expiry_event_);
+  if (event == nullptr || event->who != who || event->time_ns != cluster_.kernel().now()) {
+    event = &events_.add(Kind::group, who,
+                         absl::StrCat("loses its committed offset ", expiry.offset, " of ",
+                                      std::string(expiry.topic), "-", expiry.partition));
+    event->rare = true;
+    expiry_event_ = event->id;
+    expired_offsets_ = 0;
+  }
+  event->result = "expired by offsets.retention.minutes";
+  if (expired_offsets_++ > 0) absl::StrAppend(&event->result, ", with ", expired_offsets_ - 1, " more");
+}
+
+void CoordinatorEvents::on_dead_letters(const events::DeadLetters& letters) {
+  const std::string topic(letters.topic);
+  const std::string which =
+      absl::StrCat(letters.records == 1 ? "the dead letter" : "the dead letters", " for ",
+                   offsets_text(letters.offset, letters.records), " of ", letters.source.name());
+  const bool failed = letters.error != kafka::ErrorCode::kNone;
+  TimelineEvent& event = events_.add(
+      Kind::group, "group " + std::string(letters.group),
+      failed
+          ? absl::StrCat(letters.is_in_doubt() ? "may have dropped " : "drops ", which, ", meant for ", topic)
+          : absl::StrCat("writes ", which, " to ", topic));
+  event.rare = true;
+  event.failed = failed;
+  if (failed) event.result = kafka::error_name(letters.error);
+}
+
+void CoordinatorEvents::on_transaction_change(const events::TransactionChange& change) {
+  const std::string id(change.transactional_id);
   const auto view = cluster::find_transaction(cluster_, id);
-  if (!view || std::exchange(remembered(transaction_states_, id), view->state) == view->state) return;
+  if (!view || std::exchange(diagnosis::remembered(transaction_states_, id), view->state) == view->state)
+    return;
   events_.add(Kind::transaction, "transaction " + id, view->state);
 }
 
-}  // namespace wt::harness
+void CoordinatorEvents::on_producer_fence(const events::ProducerFence& fence) {
+  if (fence.cause == events::ProducerFence::Cause::timeout)
+    events_.add(Kind::transaction, "transaction " + std::string(fence.transactional_id), "times out").failed =
+        true;
+}
+
+void CoordinatorEvents::on_stale_producer(const events::StaleProducer& stale) {
+  if (!lists_requests_) return;
+  const kafka::RequestContext& request = stale.request;
+  TimelineEvent& event = events_.add(
+      Kind::request, request.client_id.empty() ? "(no name)" : request.client_id,
+      absl::StrCat(request.request.api->name, " of transaction ", std::string(stale.transactional_id)));
+  event.broker = request.broker.id();
+  event.result = kafka::error_name(stale.error);
+  event.failed = true;
+}
+
+}  // namespace wt::harness::timeline

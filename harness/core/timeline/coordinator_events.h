@@ -1,39 +1,38 @@
-// The timeline's events about consumer groups and transactions.
+// The timeline's events about Kafka's groups and transactions.
 #pragma once
 
 #include <map>
 #include <string>
 
 #include "harness/core/timeline/event.h"
-#include "harness/core/timeline/traced_texts.h"
-#include "harness/core/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
+#include "sim/kafka/events.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 
-class CoordinatorEvents {
+class CoordinatorEvents final : public Observer {
  public:
-  CoordinatorEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history)
-      : cluster_(cluster), events_(events), history_(history) {}
+  CoordinatorEvents(cluster::Cluster& cluster, EventList& events) : cluster_(cluster), events_(events) {}
 
-  // Returns false if records with that label never matter here.
-  bool on_record(const TraceRecord& record, const TracedTexts& texts);
+  // From now on another writer lists all requests, including the rejected ones.
+  void leave_out_requests() noexcept { lists_requests_ = false; }
+
+  void on_group_change(const events::GroupChange& change) override;
+  void on_offset_expiry(const events::OffsetExpiry& expiry) override;
+  void on_dead_letters(const events::DeadLetters& letters) override;
+  void on_transaction_change(const events::TransactionChange& change) override;
+  void on_producer_fence(const events::ProducerFence& fence) override;
+  void on_stale_producer(const events::StaleProducer& stale) override;
 
  private:
-  // A classic group begins a rebalance and ends it later. The other kinds announce only a new epoch.
-  enum class Rebalance : std::uint8_t { begins, ends, new_epoch };
-
-  void add_group(const std::string& id, Rebalance rebalance, std::string_view what);
-  void add_member(const TraceRecord& record, const TracedTexts& texts, std::string_view what);
-  void add_transaction(const std::string& id);
-
   cluster::Cluster& cluster_;
   EventList& events_;
-  TroubleHistory& history_;
-  std::map<std::uint64_t, std::string> members_;  // client names, by the hash of the member id
-  // The earliest time at which each member can exceed its max.poll.interval.ms, by the same key.
-  std::map<std::uint64_t, TimeNs> poll_deadlines_ns_;
+  bool lists_requests_ = true;
+  std::map<std::string, std::string> client_names_;  // by member id
   std::map<std::string, std::string> transaction_states_;
+  // The expiries of one group in one instant share an event.
+  std::uint64_t expiry_event_ = 0;
+  std::int64_t expired_offsets_ = 0;
 };
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

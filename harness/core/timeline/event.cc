@@ -6,7 +6,7 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness {
 namespace {

@@ -2,17 +2,17 @@
 
 #include <iterator>
 
-#include "harness/core/timeline/trouble_history.h"
+#include "harness/core/diagnosis/trouble_history.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/producers.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 
 void Instances::claim(std::uint64_t connection, const Identity& identity) {
-  Connection& claimant = remembered(connections_, connection);
+  Connection& claimant = diagnosis::remembered(connections_, connection);
   // A client that claims its identity again over the same connection is still the same one.
-  if (!claimant.has_claimed) claimant.instance = remembered(successions_, identity).count + 1;
+  if (!claimant.has_claimed) claimant.instance = diagnosis::remembered(successions_, identity).count + 1;
   claimant.has_claimed = claimant.is_waiting = true;
   claimant.identity = identity;
 }
@@ -25,9 +25,9 @@ int Instances::of_request(const kafka::SeenRequest& seen, const schema::AnyMessa
     const Identity identity{seen.client_id, "", seen.transactional_id};
     const std::int16_t epoch = kafka::producer_epoch_in(body);
     if (epoch < 0 && body.get<kafka::InitProducerIdRequest>() != nullptr) claim(seen.connection, identity);
-    const auto& epochs = remembered(successions_, identity).by_first_epoch;
+    const auto& epochs = diagnosis::remembered(successions_, identity).by_first_epoch;
     if (const auto later = epochs.upper_bound(epoch); later != epochs.begin())
-      remembered(connections_, seen.connection).instance = std::prev(later)->second;
+      diagnosis::remembered(connections_, seen.connection).instance = std::prev(later)->second;
   }
   const auto known = connections_.find(seen.connection);
   return known == connections_.end() ? 1 : known->second.instance;
@@ -42,7 +42,7 @@ void Instances::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessa
   if (kafka::first_error(body.table(), body.object()) != ErrorCode::kNone) return;
   Connection& claimant = found->second;
   claimant.is_waiting = false;
-  Succession& succession = remembered(successions_, claimant.identity);
+  Succession& succession = diagnosis::remembered(successions_, claimant.identity);
   succession.count = std::max(succession.count, claimant.instance);
   if (producer == nullptr) return;
   auto& epochs = succession.by_first_epoch;
@@ -52,4 +52,4 @@ void Instances::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessa
   epochs[producer->producer_epoch] = claimant.instance;
 }
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

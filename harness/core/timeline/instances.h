@@ -9,7 +9,7 @@
 
 #include "sim/kafka/server/controls.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 
 class Instances {
  public:
@@ -37,4 +37,4 @@ class Instances {
   std::map<std::uint64_t, Connection> connections_;
 };
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

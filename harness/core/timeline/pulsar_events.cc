@@ -1,12 +1,10 @@
 #include "harness/core/timeline/pulsar_events.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string_view>
 
-#include "harness/core/timeline/cluster_events.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kafka/wire/trace_text.h"
 #include "sim/pulsar/handlers/outcomes.h"
@@ -15,7 +13,7 @@
 #include "sim/pulsar/wire/commands_publish.h"
 #include "sim/pulsar/wire/commands_transaction.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 namespace {
 
 using pulsar::CommandType;
@@ -91,39 +89,6 @@ std::string outcome_of(const AnyMessage& response, const pulsar::CommandFields& 
 
 }  // namespace
 
-bool add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
-                      EventList& events) {
-  static constexpr std::array<std::string_view, 5> kStates = {"OPEN", "COMMITTING", "ABORTING", "COMMITTED",
-                                                              "ABORTED"};
-  const auto add_transaction = [&](std::string_view what) {
-    events.add(TimelineEvent::Kind::transaction, "transaction " + pulsar::TxnId{record.a, record.b}.text(),
-               what);
-  };
-  const auto add_topic = [&](const std::string& what) -> TimelineEvent& {
-    return events.add(TimelineEvent::Kind::topic, server_name(kernel, record.actor),
-                      texts.behind(record.a) + what);
-  };
-  switch (record.label->hash) {
-    case ("pulsar.txn.state"_label).hash():
-      add_transaction(record.c < kStates.size() ? kStates[record.c] : "changes its state");
-      return true;
-    case ("pulsar.txn.timed_out"_label).hash():
-      add_transaction("times out");
-      return true;
-    case ("pulsar.txn.stray"_label).hash():
-      add_transaction("is unknown to its coordinator, so a topic aborts its part");
-      return true;
-    case ("pulsar.compacted"_label).hash():
-      add_topic(" is compacted before entry " + std::to_string(record.b));
-      return true;
-    case ("pulsar.compacted.unreadable"_label).hash():
-      add_topic(" has a compacted copy that cannot be read").failed = true;
-      return true;
-    default:
-      return false;
-  }
-}
-
 PulsarEvents::ClientKey PulsarEvents::client_key(std::uint64_t connection,
                                                  const pulsar::CommandFields& command) {
   return {connection, command.producer_id.has_value(),
@@ -138,7 +103,8 @@ PulsarEvents::RequestKey PulsarEvents::request_key(std::uint64_t connection,
   return {connection, true, *command.producer_id, std::max(command.sequence_id, command.highest_sequence_id)};
 }
 
-void PulsarEvents::on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
+void PulsarEvents::on_pulsar_arrival(const events::PulsarArrival& event) {
+  const pulsar::CommandSubject& subject = event.subject;
   const pulsar::CommandFields& command = subject.command;
   if (command.type == CommandType::ping || command.type == CommandType::pong) return;
   // Clients come and go even if nobody reads the timeline for a week.
@@ -154,30 +120,29 @@ void PulsarEvents::on_command(const pulsar::CommandSubject& subject, const pulsa
     client.name = subject.name;
     client.place = place;
   }
-  const AnyMessage message = decoded(frame);
-  TimelineEvent event;
-  event.time_ns = cluster_.kernel().now();
-  event.broker = subject.broker;
-  event.who = subject.name.empty() ? kNoName : printable(subject.name);
-  event.what = command_name(frame.type);
+  const AnyMessage message = decoded(event.frame);
+  TimelineEvent line;
+  line.time_ns = cluster_.kernel().now();
+  line.broker = subject.broker;
+  line.who = subject.name.empty() ? kNoName : printable(subject.name);
+  line.what = command_name(event.frame.type);
   const char* separator = " ";
   for (const std::string& part : {place, content_of(message), transaction_of(command)}) {
-    if (!part.empty()) event.what += std::exchange(separator, ", ") + printable(part);
+    if (!part.empty()) line.what += std::exchange(separator, ", ") + printable(part);
   }
-  event.routine = is_routine(command.type);
+  line.routine = is_routine(command.type);
   // CONNECT carries the client's credentials.
-  if (in_full_ && command.type != CommandType::connect) event.request = details_of(message);
-  if (!command.has_response()) event.result = "expects no response";
-  if (!event.routine || in_full_) event.id = events_.add(event).id;
+  if (in_full_ && command.type != CommandType::connect) line.request = details_of(message);
+  if (!command.has_response()) line.result = "expects no response";
+  if (!line.routine || in_full_) line.id = events_.add(line).id;
   if (!command.has_response()) return;
   if (waiting_.size() >= kMostWaiting) give_up(waiting_.extract(waiting_.begin()).mapped());
-  waiting_.emplace(request_key(subject.connection, command), std::move(event));
+  waiting_.emplace(request_key(subject.connection, command), std::move(line));
 }
 
-void PulsarEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
-  if (!fault || site.point->protocol != FaultProtocol::pulsar || site.api_key < 0 ||
-      cluster_.pulsar_watcher() != this)
-    return;
+void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
+  const FaultSite& site = event.site;
+  if (!event.fault || site.point->protocol != FaultProtocol::pulsar || site.api_key < 0) return;
   const auto type = static_cast<CommandType>(site.api_key);
   const bool is_ping = type == CommandType::ping || type == CommandType::pong;
   if (!is_ping && (in_full_ || !is_routine(type))) return;
@@ -197,20 +162,20 @@ void PulsarEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
     return;
   }
   if (is_listed) return;
-  TimelineEvent& event =
+  TimelineEvent& line =
       events_.add(TimelineEvent::Kind::request, site.client_id.empty() ? kNoName : site.client_id, what);
-  event.broker = site.broker;
-  event.took_ns = 0;
+  line.broker = site.broker;
+  line.took_ns = 0;
 }
 
-void PulsarEvents::on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& frame) {
+void PulsarEvents::on_pulsar_response(const events::PulsarResponse& event) {
   // The first slice has the sizes and the whole command.
-  const StatusOr<pulsar::Frame> parsed = pulsar::parse_frame(frame.front().from(sizeof(std::uint32_t)));
+  const StatusOr<pulsar::Frame> parsed = pulsar::parse_frame(event.frame.front().from(sizeof(std::uint32_t)));
   if (!parsed.ok()) return;
   const auto type = static_cast<CommandType>(parsed->type);
   if (type == CommandType::ping || type == CommandType::pong) return;
-  if (pulsar::is_response(type)) return complete(connection, *parsed);
-  add_notice(broker, connection, *parsed);
+  if (pulsar::is_response(type)) return complete(event.connection, *parsed);
+  add_notice(event.broker, event.connection, *parsed);
 }
 
 void PulsarEvents::complete(std::uint64_t connection, const pulsar::Frame& response) {
@@ -289,4 +254,4 @@ void PulsarEvents::give_up_lost() {
   std::erase_if(clients_, is_lost);
 }
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

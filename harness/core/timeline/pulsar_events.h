@@ -1,5 +1,4 @@
-// The timeline's events about Pulsar: the commands of clients with their responses, deliveries, and what
-// happens to transactions and compactions.
+// The timeline's events about the commands of Pulsar's clients, with their responses and deliveries.
 #pragma once
 
 #include <cstdint>
@@ -9,28 +8,23 @@
 #include <utility>
 
 #include "harness/core/timeline/event.h"
-#include "harness/core/timeline/traced_texts.h"
 #include "sim/cluster/cluster.h"
-#include "sim/faults/observer.h"
+#include "sim/faults/events.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/handlers/command_fields.h"
-#include "sim/pulsar/handlers/command_watcher.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 
-// Adds an event if the record is about a Pulsar transaction or compaction. Returns whether its label is.
-bool add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
-                      EventList& events);
-
-class PulsarEvents final : public pulsar::CommandWatcher, public Observer {
+class PulsarEvents final : public Observer {
  public:
   // For `in_full` see TimelineOptions. Without it, routine commands such as FLOW are listed only if they
   // fail or a rule strikes them.
   PulsarEvents(cluster::Cluster& cluster, EventList& events, bool in_full)
       : cluster_(cluster), events_(events), in_full_(in_full) {}
 
-  void on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
-  void on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& frame) override;
-  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
+  void on_pulsar_arrival(const events::PulsarArrival& event) override;
+  void on_pulsar_response(const events::PulsarResponse& event) override;
+  void on_fault_hit(const events::FaultHit& event) override;
   // Completes the commands whose connection is gone, since they will get no response.
   void give_up_lost();
 
@@ -63,4 +57,4 @@ class PulsarEvents final : public pulsar::CommandWatcher, public Observer {
   std::size_t next_sweep_at_ = 1000;
 };
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

@@ -1,15 +1,14 @@
 #include "harness/core/timeline/request_events.h"
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/cluster/member_connections.h"
 #include "sim/kafka/groups/coordinator.h"
-#include "sim/kafka/wire/messages/coordinator.h"
+#include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/messages/fetch.h"
-#include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/trace_text.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 namespace {
 
 std::string details_of(const schema::AnyMessage& body, schema::Version version) {
@@ -43,25 +42,9 @@ const controller::MetadataImage* RequestEvents::image_of(std::int32_t broker) co
   return server == nullptr ? nullptr : &server->image();
 }
 
-void RequestEvents::follow_newcomers(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  constexpr std::size_t kMostNewcomers = 100;
-  auto& newcomers = history_.newcomers;
-  if (const auto* const search = body.get<kafka::FindCoordinatorRequest>()) {
-    // Only an admin client looks for several groups at once.
-    if (search->key_type != 0 || search->coordinator_keys.size() > 1 || newcomers.size() == kMostNewcomers)
-      return;
-    const std::string& group =
-        search->coordinator_keys.empty() ? search->key : search->coordinator_keys.front();
-    newcomers.try_emplace(group, TroubleHistory::Newcomer{seen.client_id, seen.time_ns});
-  } else if (body.get<kafka::FetchRequest>() != nullptr || body.get<kafka::ListOffsetsRequest>() != nullptr) {
-    std::erase_if(newcomers, [&seen](const auto& one) { return one.second.client == seen.client_id; });
-  } else {
-    newcomers.erase(seen.group);
-  }
-}
-
-void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  follow_newcomers(seen, body);
+void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
+  const kafka::SeenRequest seen = kafka::seen_request(arrival.request);
+  const schema::AnyMessage& body = arrival.request.request.body;
   Waiting waiting;
   waiting.number = ++last_number_;
   waiting.request = describe_request(seen, body, image_of(seen.broker));
@@ -89,7 +72,9 @@ void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::Any
   waiting_.insert_or_assign({seen.connection, seen.correlation_id}, std::move(waiting));
 }
 
-void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+void RequestEvents::on_kafka_response(const events::KafkaResponse& sent) {
+  const kafka::SeenRequest seen = kafka::seen_header(sent.request);
+  const schema::AnyMessage& body = sent.reply.body;
   auto found = waiting_.extract({seen.connection, seen.correlation_id});
   if (found.empty()) return;
   instances_.on_answer(seen, body);
@@ -110,11 +95,11 @@ void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyM
 }
 
 // A broker handles one request of a connection at a time, so the earlier ones that still wait were dropped.
-void RequestEvents::on_fault(const FaultSite& site, const FaultDecision& fault) {
-  if (!fault || site.connection == 0) return;
+void RequestEvents::on_fault_hit(const events::FaultHit& event) {
+  if (!event.fault || event.site.connection == 0) return;
   Waiting* struck = nullptr;
-  for (auto one = waiting_.lower_bound({site.connection, INT32_MIN});
-       one != waiting_.end() && one->first.first == site.connection; ++one) {
+  for (auto one = waiting_.lower_bound({event.site.connection, INT32_MIN});
+       one != waiting_.end() && one->first.first == event.site.connection; ++one) {
     if (struck == nullptr || one->second.number > struck->number) struck = &one->second;
   }
   if (struck == nullptr || !std::exchange(struck->request.routine, false)) return;
@@ -168,4 +153,4 @@ void RequestEvents::count_routine(TimelineEvent event) {
   id = events_.add(std::move(event)).id;
 }
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

@@ -8,22 +8,23 @@
 #include "harness/core/timeline/event.h"
 #include "harness/core/timeline/instances.h"
 #include "harness/core/timeline/request_phrases.h"
-#include "harness/core/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
-#include "sim/faults/observer.h"
+#include "sim/faults/events.h"
+#include "sim/kafka/events.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 
-class RequestEvents final : public kafka::RequestWatcher, public Observer {
+class RequestEvents final : public Observer {
  public:
   // For `in_full` see TimelineOptions.
-  RequestEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool in_full)
-      : cluster_(cluster), events_(events), history_(history), in_full_(in_full) {}
+  RequestEvents(cluster::Cluster& cluster, EventList& events, bool in_full)
+      : cluster_(cluster), events_(events), in_full_(in_full) {}
 
-  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
-  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  bool needs_every_request() const override { return true; }
+  void on_kafka_arrival(const events::KafkaArrival& arrival) override;
+  void on_kafka_response(const events::KafkaResponse& sent) override;
   // A request that a rule strikes is never routine.
-  void on_fault(const FaultSite& site, const FaultDecision& fault) override;
+  void on_fault_hit(const events::FaultHit& event) override;
   // Completes the requests whose connection is gone, since they will get no response.
   void give_up_lost();
 
@@ -37,13 +38,11 @@ class RequestEvents final : public kafka::RequestWatcher, public Observer {
   using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
 
   const controller::MetadataImage* image_of(std::int32_t broker) const;
-  void follow_newcomers(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
   void complete(TimelineEvent event);
   void count_routine(TimelineEvent event);
 
   cluster::Cluster& cluster_;
   EventList& events_;
-  TroubleHistory& history_;
   bool in_full_;
   std::map<RequestId, Waiting> waiting_;
   std::map<std::uint64_t, FetchOffsets> fetch_offsets_;  // by connection
@@ -55,4 +54,4 @@ class RequestEvents final : public kafka::RequestWatcher, public Observer {
   std::uint64_t routine_since_ = 0;
 };
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/formats/records/batch_header.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/rejections.h"
@@ -19,7 +19,7 @@
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/kafka/wire/messages/transactions.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 namespace {
 
 using namespace kafka;  // the messages
@@ -230,11 +230,6 @@ ResponsePhrase synced(const SyncGroupResponse& response) {
 
 }  // namespace
 
-std::string offsets_text(std::int64_t first, std::int64_t count) {
-  if (count <= 1) return "offset " + std::to_string(first);
-  return "offsets " + std::to_string(first) + " to " + std::to_string(first + count - 1);
-}
-
 void update_fetch_offsets(const schema::AnyMessage& request, FetchOffsets& offsets) {
   constexpr std::size_t kMostPartitions = 100'000;
   const auto& fetch = *request.get<FetchRequest>();
@@ -327,4 +322,4 @@ ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPh
   return out;
 }
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

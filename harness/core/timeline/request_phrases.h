@@ -8,10 +8,7 @@
 #include "sim/controller/image.h"
 #include "sim/kafka/server/controls.h"
 
-namespace wt::harness {
-
-// "offset 4", "offsets 4 to 6"
-std::string offsets_text(std::int64_t first, std::int64_t count);
+namespace wt::harness::timeline {
 
 // Where a connection fetches, by topic or topic id and partition. A request of a session names only changes.
 using FetchOffsets = std::map<std::pair<std::string, std::int32_t>, std::int64_t>;
@@ -37,4 +34,4 @@ struct ResponsePhrase {
 ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request,
                                  const FetchOffsets& offsets, const controller::MetadataImage* image);
 
-}  // namespace wt::harness
+}  // namespace wt::harness::timeline

@@ -3,10 +3,10 @@
 #include <optional>
 #include <string>
 
-#include "harness/core/timeline/cluster_events.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/diagnosis/log_facts.h"
+#include "harness/core/text/text.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 namespace {
 
 struct SchemaPhrase {
@@ -20,58 +20,68 @@ SchemaPhrase setting(const std::string& name, const std::string& scope, const st
   return {value.empty() ? "removes " + whose : "sets " + whose + " to " + value};
 }
 
-std::optional<SchemaPhrase> phrase_of(const TraceRecord& record, const TracedTexts& texts) {
-  // A subject, a scope or a topic.
-  const auto name = [&] { return texts.behind(record.a); };
-  const auto version = [&] { return "version " + std::to_string(record.b); };
-  switch (record.label->hash) {
-    case ("registry.registered"_label).hash():
-      return SchemaPhrase{"registers " + name() + " " + version() + ", schema id " +
-                          std::to_string(record.c)};
-    case ("registry.deleted"_label).hash():
-      return SchemaPhrase{(record.c != 0 ? "permanently deletes " : "soft-deletes ") + name() + " " +
-                          version()};
-    case ("registry.configured"_label).hash(): {
-      const std::string level = texts.behind(record.b);
-      const std::string others = texts.behind(record.c);
-      if (others.empty()) return setting("compatibility level", name(), level);
-      return setting("configuration", name(), level.empty() ? others : level + ", " + others);
-    }
-    case ("registry.mode"_label).hash():
-      return setting("mode", name(), texts.behind(record.b));
-    case ("registry.rejected"_label).hash():
-      return SchemaPhrase{"rejects a request" + (name().empty() ? "" : " for " + name()),
-                          "error " + std::to_string(record.b) + ", " + texts.behind(record.c)};
-    case ("registry.ignored"_label).hash():
-      return SchemaPhrase{"accepts " + texts.behind(record.b) + (name().empty() ? "" : " for " + name()) +
-                          ", which has no effect"};
-    case ("pulsar.schema.registered"_label).hash():
-      return SchemaPhrase{name() + " gets schema " + version() + " (" + texts.behind(record.c) + ")"};
-    case ("pulsar.schema.rejected"_label).hash(): {
-      const std::string source = texts.behind(record.b);
-      return SchemaPhrase{name() + (source == "upload" ? " rejects an uploaded schema"
-                                                       : " rejects the schema of a " + source),
-                          texts.behind(record.c)};
-    }
-    case ("pulsar.schema.deleted"_label).hash():
-      return SchemaPhrase{"the schemas of " + name() +
-                          (record.b != 0 ? " are deleted by force" : " are deleted")};
-    default:
-      return std::nullopt;
+SchemaPhrase phrase_of(const events::RegistryChange& change) {
+  using Change = events::RegistryChange::Kind;
+  const std::string subject(change.subject);
+  const std::string value(change.value);
+  const std::string others(change.other_settings);
+  const std::string version = subject + " version " + std::to_string(change.version);
+  const std::string for_subject = subject.empty() ? "" : " for " + subject;
+  switch (change.kind) {
+    case Change::registered:
+      return {"registers " + version + ", schema id " + std::to_string(change.schema_id)};
+    case Change::soft_deleted:
+      return {"soft-deletes " + version};
+    case Change::hard_deleted:
+      return {"permanently deletes " + version};
+    case Change::configured:
+      if (others.empty()) return setting("compatibility level", subject, value);
+      return setting("configuration", subject, value.empty() ? others : value + ", " + others);
+    case Change::mode_set:
+      return setting("mode", subject, value);
+    case Change::rejected:
+      return {"rejects a request" + for_subject, "error " + std::to_string(change.error_code) + ", " + value};
+    case Change::ignored:
+      break;
   }
+  return {"accepts " + value + for_subject + ", which has no effect"};
+}
+
+SchemaPhrase phrase_of(const events::PulsarSchemaChange& change) {
+  using Change = events::PulsarSchemaChange::Kind;
+  const std::string topic(change.topic);
+  switch (change.kind) {
+    case Change::registered:
+      return {topic + " gets schema version " + std::to_string(change.version) + " (" +
+              std::string(change.type) + ")"};
+    case Change::rejected_of_producer:
+      return {topic + " rejects the schema of a producer", std::string(change.reason)};
+    case Change::rejected_of_consumer:
+      return {topic + " rejects the schema of a consumer", std::string(change.reason)};
+    case Change::rejected_upload:
+      return {topic + " rejects an uploaded schema", std::string(change.reason)};
+    case Change::deleted_by_force:
+      return {"the schemas of " + topic + " are deleted by force"};
+    case Change::deleted:
+      break;
+  }
+  return {"the schemas of " + topic + " are deleted"};
+}
+
+void add_schema_event(EventList& events, std::string_view server, const SchemaPhrase& phrase) {
+  TimelineEvent& event = events.add(TimelineEvent::Kind::schema, server, phrase.what);
+  event.failed = phrase.rejection.has_value();
+  event.result = printable(phrase.rejection.value_or(""));
 }
 
 }  // namespace
 
-bool add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
-                      EventList& events) {
-  const std::optional<SchemaPhrase> phrase = phrase_of(record, texts);
-  if (!phrase) return false;
-  TimelineEvent& event =
-      events.add(TimelineEvent::Kind::schema, server_name(kernel, record.actor), phrase->what);
-  event.failed = phrase->rejection.has_value();
-  event.result = printable(phrase->rejection.value_or(""));
-  return true;
+void SchemaEvents::on_registry_change(const events::RegistryChange& change) {
+  add_schema_event(events_, "registry", phrase_of(change));
 }
 
-}  // namespace wt::harness
+void SchemaEvents::on_pulsar_schema_change(const events::PulsarSchemaChange& change) {
+  add_schema_event(events_, diagnosis::server_name(kernel_, change.server), phrase_of(change));
+}
+
+}  // namespace wt::harness::timeline

@@ -2,12 +2,21 @@
 #pragma once
 
 #include "harness/core/timeline/event.h"
-#include "harness/core/timeline/traced_texts.h"
+#include "sim/pulsar/events.h"
+#include "sim/registry/events.h"
 
-namespace wt::harness {
+namespace wt::harness::timeline {
 
-// Adds an event if the record is about a schema. Returns whether its label is.
-bool add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
-                      EventList& events);
+class SchemaEvents final : public Observer {
+ public:
+  SchemaEvents(const Kernel& kernel, EventList& events) : kernel_(kernel), events_(events) {}
 
-}  // namespace wt::harness
+  void on_registry_change(const events::RegistryChange& change) override;
+  void on_pulsar_schema_change(const events::PulsarSchemaChange& change) override;
+
+ private:
+  const Kernel& kernel_;
+  EventList& events_;
+};
+
+}  // namespace wt::harness::timeline

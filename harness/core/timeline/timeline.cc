@@ -1,102 +1,59 @@
 #include "harness/core/timeline/timeline.h"
 
-#include <array>
 #include <deque>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "harness/core/diagnosis/diagnosis.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/broker_lag.h"
-#include "harness/core/timeline/client_troubles.h"
+#include "harness/core/text/text.h"
 #include "harness/core/timeline/cluster_events.h"
 #include "harness/core/timeline/cluster_state.h"
 #include "harness/core/timeline/command_phrases.h"
 #include "harness/core/timeline/coordinator_events.h"
-#include "harness/core/timeline/cut_links.h"
-#include "harness/core/timeline/diagnosis.h"
-#include "harness/core/timeline/incident_events.h"
 #include "harness/core/timeline/pulsar_events.h"
 #include "harness/core/timeline/request_events.h"
 #include "harness/core/timeline/schema_events.h"
-#include "harness/core/timeline/text.h"
-#include "sim/cluster/replication.h"
-#include "sim/cluster/topic_names.h"
-#include "sim/controller/names.h"
+#include "harness/core/timeline/topic_events.h"
 
 namespace wt::harness {
 
-// Hands what the simulation traces to the writers of the different subjects.
-class Timeline::Observer final : public TraceObserver {
- public:
-  Observer(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
-      : servers(cluster, events, history, options.faults_only),
-        requests(cluster, events, history, options.in_full),
-        pulsar(cluster, events, options.in_full),
-        incidents(cluster.kernel(), events, history),
-        clients(cluster, events, history),
-        coordinators_(cluster, events, history),
-        kernel_(cluster.kernel()),
-        events_(events),
-        faults_only_(options.faults_only) {
-    history.links_hold_back = !cluster.options().link_latency.is_zero();
-    if (options.requests || !faults_only_) {
-      observations_.emplace_back(cluster.kernel(), requests);
-      observations_.emplace_back(cluster.kernel(), pulsar);
-    }
-    if (faults_only_) return;
-    observations_.emplace_back(cluster.kernel(), servers);
-    clients.attach(observations_);
+struct Timeline::Writers {
+  Writers(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
+      : requests(cluster, events, options.in_full),
+        commands(cluster, events, options.in_full),
+        servers(cluster, events, options.faults_only),
+        coordinators(cluster, events),
+        topics(cluster.kernel(), events),
+        schemas(cluster.kernel(), events),
+        faults_only(options.faults_only) {}
+
+  // The requests come first, so that one that a rule strikes is listed before the hit.
+  void attach(Observers& all, bool with_requests) {
+    const auto add = [&](auto&... writers) { (observations.emplace_back(all, writers), ...); };
+    observations.clear();
+    if (with_requests) add(requests, commands);
+    add(servers, schemas);
+    if (!faults_only) add(coordinators, topics);
   }
 
-  void on_text(std::uint64_t hash, std::string_view text) override { texts_.add(hash, text); }
-  void on_record(const TraceRecord& record) override {
-    const LabelInfo*& ignored = ignored_[record.label->hash % ignored_.size()];
-    if (ignored != record.label && !write(record)) ignored = record.label;
-    texts_.clear();
-  }
-
-  TroubleHistory history;
-  ClusterEvents servers;
-  RequestEvents requests;
-  PulsarEvents pulsar;
-  IncidentEvents incidents;
-  ClientTroubles clients;
-  CutLinks links;
-
- private:
-  // Returns whether any writer knows the record's label.
-  bool write(const TraceRecord& record) {
-    if (record.label->hash == ("kafka.request"_label).hash()) {
-      remembered(history.heard_ns, record.a) = record.time_ns;
-      return !faults_only_;
-    }
-    bool is_known = servers.on_record(record);
-    if (!faults_only_) is_known |= links.on_record(record);
-    if (!faults_only_) is_known |= coordinators_.on_record(record, texts_);
-    if (!faults_only_) is_known |= add_pulsar_event(kernel_, record, texts_, events_);
-    if (!faults_only_) is_known |= incidents.on_record(record, texts_);
-    if (!faults_only_) is_known |= clients.on_record(record, texts_);
-    // Successes matter only while a refusal waits for one, so a healthy produce is not slowed down.
-    if (record.label->hash == ("refusal"_label).hash()) ignored_ = {};
-    is_known |= add_schema_event(kernel_, record, texts_, events_);
-    return is_known;
-  }
-
-  CoordinatorEvents coordinators_;
-  const Kernel& kernel_;
-  EventList& events_;
-  bool faults_only_;
-  TracedTexts texts_;
-  // Recent labels that no writer knows, by their hash. A produce traces about ten such records.
-  std::array<const LabelInfo*, 256> ignored_{};
-  std::deque<Observation> observations_;
+  timeline::RequestEvents requests;
+  timeline::PulsarEvents commands;
+  timeline::ClusterEvents servers;
+  timeline::CoordinatorEvents coordinators;
+  timeline::TopicEvents topics;
+  timeline::SchemaEvents schemas;
+  bool faults_only;
+  std::deque<Observation> observations;
 };
 
 Timeline::Timeline(cluster::Cluster& cluster, const TimelineOptions& options)
     : cluster_(cluster),
       events_(cluster.kernel(), options.most_events),
-      observer_(std::make_unique<Observer>(cluster, events_, options)) {
-  cluster_.kernel().trace().observe(observer_.get());
+      diagnosis_(options.faults_only ? nullptr : std::make_unique<diagnosis::Diagnosis>(cluster)),
+      writers_(std::make_unique<Writers>(cluster, events_, options)) {
+  writers_->attach(cluster_.kernel().observers(), false);
   warning_observer_ = cluster_.kernel().warnings().observe([this](const Warning& warning) {
     events_.add(TimelineEvent::Kind::warning, "warning", warning.message);
   });
@@ -111,10 +68,7 @@ Timeline::Timeline(SimulatedCluster& simulated, const TimelineOptions& options)
 }
 
 Timeline::~Timeline() {
-  cluster_.kernel().trace().unobserve(observer_.get());
   cluster_.kernel().warnings().forget(warning_observer_);
-  if (cluster_.controls().watcher == &observer_->requests) cluster_.controls().watcher = nullptr;
-  if (cluster_.pulsar_watcher() == &observer_->pulsar) cluster_.pulsar_watcher() = nullptr;
   if (simulated_ == nullptr) return;
   simulated_->on_execute(nullptr);
   simulated_->on_executed(nullptr);
@@ -122,28 +76,28 @@ Timeline::~Timeline() {
 
 void Timeline::follow_requests() {
   follows_requests_ = true;
-  observer_->servers.leave_out_requests();
-  observer_->incidents.leave_out_requests();
-  cluster_.controls().watcher = &observer_->requests;
-  cluster_.pulsar_watcher() = &observer_->pulsar;
+  writers_->servers.leave_out_requests();
+  writers_->coordinators.leave_out_requests();
+  writers_->attach(cluster_.kernel().observers(), true);
+  if (diagnosis_) diagnosis_->follow_newcomers();
 }
 
 void Timeline::give_up_lost() {
   complete_commands();
-  observer_->requests.give_up_lost();
-  observer_->pulsar.give_up_lost();
+  writers_->requests.give_up_lost();
+  writers_->commands.give_up_lost();
 }
 
 void Timeline::name_rule(RuleId rule, std::string_view name) {
-  observer_->servers.name_rule(rule, name);
+  writers_->servers.name_rule(rule, name);
 }
 
 std::uint64_t Timeline::leader_changes() const noexcept {
-  return observer_->servers.leader_changes();
+  return writers_->servers.leader_changes();
 }
 
 cluster::json::array Timeline::cut_links() const {
-  return observer_->links.describe(cluster_.links());
+  return writers_->servers.cut_links();
 }
 
 std::uint64_t Timeline::add_command(const cluster::json::object& call) {
@@ -216,7 +170,7 @@ void Timeline::on_executed(std::string_view response) {
   if (cluster_.controls().requests.on() && !follows_requests_) follow_requests();
   if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
   if (command_event_ == 0) return;
-  if (!failed && cluster::Fields(command).text("do", "") == "reset") forget_troubles();
+  if (!failed && cluster::Fields(command).text("do", "") == "reset" && diagnosis_) diagnosis_->forget();
   // A response that is too long to be parsed here has too much in it for a line of the timeline.
   const StatusOr<cluster::json::object> fields = cluster::parse_object(response);
   if (!fields.ok()) return;
@@ -239,33 +193,16 @@ void Timeline::complete_commands() {
   });
 }
 
-void Timeline::forget_troubles() {
-  TroubleHistory& history = observer_->history = {};
-  history.reset_ns = cluster_.kernel().now();
-  history.links_hold_back = !cluster_.options().link_latency.is_zero();
-  observer_->clients.forget();
-  if (const cluster::Replication* const replication = cluster_.replication())
-    history.first_loss = replication->oracle().dropped_losses() + std::ssize(replication->oracle().losses());
-}
-
 void Timeline::note_failed_wait(const cluster::json::object& query) {
-  constexpr std::size_t kMostAwaited = 1000;
-  cluster::Fields fields(query);
-  TroubleHistory& history = observer_->history;
-  if (history.awaited_groups.size() + history.awaited_subscriptions.size() >= kMostAwaited) return;
-  if (query.contains("group")) history.awaited_groups.insert(fields.text("group"));
-  if (query.contains("subscription"))
-    history.awaited_subscriptions.emplace(
-        controller::kafka_topic_name(cluster::resolve_topic(cluster_, fields.text("topic", ""))),
-        fields.text("subscription"));
+  if (diagnosis_) diagnosis_->note_failed_wait(query);
 }
 
-std::vector<Trouble> Timeline::diagnose(const Patience& patience) {
+std::vector<diagnosis::Trouble> Timeline::diagnose(const diagnosis::Patience& patience) {
   return abridged_troubles(all_troubles(patience));
 }
 
-std::vector<Trouble> Timeline::all_troubles(const Patience& patience) {
-  return harness::diagnose(cluster_, observer_->history, observer_->clients, patience);
+std::vector<diagnosis::Trouble> Timeline::all_troubles(const diagnosis::Patience& patience) {
+  return diagnosis_ ? diagnosis_->examine(patience) : std::vector<diagnosis::Trouble>();
 }
 
 // A page asks several times a second. Calls are counted as well as time, because the clock may be frozen.
@@ -274,14 +211,14 @@ const cluster::json::array& Timeline::live_diagnosis() {
   constexpr int kMostReuses = 9;
   constexpr DurationNs kLongestReuse_ns = 4 * kSecond_ns;
   if (diagnosis_reuses_-- > 0 && cluster_.kernel().now() - diagnosed_ns_ < kLongestReuse_ns)
-    return diagnosis_;
+    return live_diagnosis_;
   std::int64_t partitions = 0;
   if (const controller::ImagePtr image = cluster_.image())
     image->for_each_topic(
         [&](const controller::TopicState& topic) { partitions += topic.partition_count(); });
   diagnosis_reuses_ = partitions >= kLargeCluster_partitions ? kMostReuses : 0;
   diagnosed_ns_ = cluster_.kernel().now();
-  return diagnosis_ = describe_troubles(diagnose(kWhileRunning));
+  return live_diagnosis_ = describe_troubles(diagnose(diagnosis::kWhileRunning));
 }
 
 std::string Timeline::failure_text() {
@@ -291,7 +228,7 @@ std::string Timeline::failure_text() {
   const std::deque<TimelineEvent>& all = events_.all();
   const std::size_t first = all.size() > kMostLines ? all.size() - kMostLines : 0;
   std::string out =
-      diagnosis_text(diagnose(kAtTheEnd)) + "what happened, in seconds since the cluster began:\n";
+      diagnosis_text(diagnose(diagnosis::kAtTheEnd)) + "what happened, in seconds since the cluster began:\n";
   const std::uint64_t earlier = first + events_.dropped();
   const std::vector<const TimelineEvent*> important =
       events_.important_before(earlier + 1, kMostEarlierLines);

@@ -10,19 +10,23 @@
 #include <string>
 #include <string_view>
 
+#include "harness/core/diagnosis/trouble.h"
 #include "harness/core/simulation/simulated_cluster.h"
 #include "harness/core/timeline/event.h"
-#include "harness/core/timeline/trouble.h"
 
 namespace wt::harness {
+
+namespace diagnosis {
+class Diagnosis;
+}
 
 struct TimelineOptions {
   std::size_t most_events = 10'000;  // Beyond that the oldest are dropped.
   bool requests = false;             // Lists the requests of clients from the start.
   // Lists each routine request by itself, and keeps the fields of every request and response.
   bool in_full = false;
-  // Leaves out topics, groups, transactions and rules that only observe. The steps of a scenario say enough
-  // about those, and fuzzing plays scenarios by the thousand.
+  // Leaves out the diagnosis, topics, groups, transactions and rules that only observe. The steps of a
+  // scenario say enough about those, and fuzzing plays scenarios by the thousand.
   bool faults_only = false;
 };
 
@@ -63,14 +67,12 @@ class Timeline {
   // Returns the links that are blocked or clogged, as the live view lists them.
   cluster::json::array cut_links() const;
 
-  // A timeline that does not see the commands by itself needs this call after a reset.
-  void forget_troubles();
   // A wait for the state that this query returns has timed out, so the diagnosis explains that state too.
   void note_failed_wait(const cluster::json::object& query);
   // Returns what is wrong with the cluster now, and what has gone wrong since the last reset.
-  std::vector<Trouble> diagnose(const Patience& patience);
+  std::vector<diagnosis::Trouble> diagnose(const diagnosis::Patience& patience);
   // The same without any limit on the number of sentences, and in no order.
-  std::vector<Trouble> all_troubles(const Patience& patience);
+  std::vector<diagnosis::Trouble> all_troubles(const diagnosis::Patience& patience);
   // Returns the diagnosis as the live view has it. That of a large cluster may be a few seconds old.
   const cluster::json::array& live_diagnosis();
 
@@ -79,7 +81,7 @@ class Timeline {
   std::string failure_text();
 
  private:
-  class Observer;
+  struct Writers;
 
   void add_skipped_time(std::int64_t skipped_ms);
   void take_note(std::string_view note);
@@ -90,7 +92,8 @@ class Timeline {
   cluster::Cluster& cluster_;
   SimulatedCluster* simulated_ = nullptr;
   EventList events_;
-  std::unique_ptr<Observer> observer_;
+  std::unique_ptr<diagnosis::Diagnosis> diagnosis_;  // It is null with `faults_only`.
+  std::unique_ptr<Writers> writers_;
   std::uint64_t warning_observer_ = 0;
   bool follows_requests_ = false;
   // These hide a campaign's own commands: all until heal() returns, or the next one.
@@ -104,7 +107,7 @@ class Timeline {
   std::uint64_t skip_event_ = 0;
   DurationNs skipped_ns_ = 0;
   // The latest live diagnosis, its time, and how often it may still be returned.
-  cluster::json::array diagnosis_;
+  cluster::json::array live_diagnosis_;
   TimeNs diagnosed_ns_ = 0;
   int diagnosis_reuses_ = 0;
 };

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/host/config/client_login.h"
 #include "sim/cluster/security_listeners.h"

@@ -5,7 +5,7 @@
 #include <exception>
 
 #include "harness/check/witness/witness.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/display.h"
 #include "harness/host/config/config_file.h"
 #include "harness/host/config/named_options.h"

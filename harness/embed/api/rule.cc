@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/core/simulation/rule_request.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "sim/cluster/json_fields.h"
 

@@ -8,7 +8,7 @@
 
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/paths.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/child.h"
 #include "harness/host/system/environment.h"
 #include "harness/host/system/file_names.h"

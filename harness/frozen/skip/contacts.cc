@@ -10,7 +10,7 @@
 #include <bit>
 #include <cstring>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/frozen/skip/socket_table.h"
 
 namespace wt::harness::skip {

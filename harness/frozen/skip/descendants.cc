@@ -10,7 +10,7 @@
 #include <cstdlib>
 #include <memory>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/frozen/skip/clock_page.h"
 #include "harness/host/system/linux/process_tree.h"
 

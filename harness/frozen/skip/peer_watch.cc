@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/frozen/skip/socket_table.h"
 #include "harness/host/system/linux/process_tree.h"
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "harness/core/journal/text_file.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/config/env_values.h"
 #include "sim/pulsar/policies/broker_settings.h"
 

@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "harness/core/simulation/controller_listeners.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/config/key_stores.h"
 #include "harness/host/config/listener_ports.h"
 #include "harness/host/config/pulsar_settings.h"
@@ -35,7 +35,7 @@ Session::Session(SessionOptions options)
       options_(prepared(std::move(options))),
       simulated_(options_.cluster, options_.history) {
   if (is_in_test_run() && options_.clock != ClockMode::virtual_time && !options_.resumed)
-    simulated_.kernel().trace().observe(&skipped_waits_);
+    skipped_waits_observation_ = skipped_waits_.observe(simulated_.kernel());
 }
 
 Session::~Session() {

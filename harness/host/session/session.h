@@ -86,6 +86,7 @@ class Session {
   SkippedWaits skipped_waits_;
   SessionOptions options_;
   SimulatedCluster simulated_;
+  std::unique_ptr<Observation> skipped_waits_observation_;
   std::shared_ptr<MemorySink::Buffer> buffer_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<TlsFiles> tls_files_;

@@ -3,36 +3,39 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "harness/core/runner/core_options.h"
-#include "harness/core/timeline/traced_texts.h"
 
 namespace wt::harness {
 
-class SkippedWaits final : public TraceObserver {
+class SkippedWaits final : public Observer {
  public:
   // Takes the options as the user has given them.
   explicit SkippedWaits(const CoreOptions& options);
 
-  void on_text(std::uint64_t hash, std::string_view text) override { texts_.add(hash, text); }
-  void on_record(const TraceRecord& record) override;
+  // The kernel must outlive the result.
+  std::unique_ptr<Observation> observe(Kernel& kernel);
+
+  void on_group_change(const events::GroupChange& change) override;
 
  private:
   struct Group {
     TimeNs waits_since_ns = 0;
-    std::set<std::uint64_t> members{};
+    std::set<std::string> members{};
   };
   struct Watched {
     const GroupWait* wait;
-    std::map<std::uint64_t, Group> groups{};
+    std::map<std::string, Group> groups{};
   };
   // Returns whether Kafka would still have been waiting.
-  static bool take_join(Watched& watched, const TraceRecord& record);
+  bool take_join(Watched& watched, const events::GroupChange& join) const;
 
   std::vector<Watched> watched_;
-  TracedTexts texts_;
+  const Kernel* kernel_ = nullptr;
 };
 
 }  // namespace wt::harness

@@ -14,7 +14,7 @@
 #include <system_error>
 
 #include "harness/core/journal/paths.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/environment.h"
 #include "harness/host/system/file_names.h"
 #include "harness/host/system/files.h"

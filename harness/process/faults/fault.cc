@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/core/journal/json_access.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/faults/retries.h"
 #include "sim/faults/points.h"
 

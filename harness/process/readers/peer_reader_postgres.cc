@@ -9,7 +9,7 @@
 #include <map>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/readers/peer_reader.h"
 #include "harness/process/readers/sql_text.h"
 

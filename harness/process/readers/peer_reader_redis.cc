@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/readers/http_reader.h"
 #include "harness/process/readers/peer_reader.h"
 #include "harness/process/readers/sql_text.h"

@@ -7,7 +7,7 @@
 #include <array>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::process {

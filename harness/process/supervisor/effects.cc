@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/supervisor/debugger.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/supervisor.h"

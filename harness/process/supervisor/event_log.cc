@@ -1,6 +1,6 @@
 #include "harness/process/supervisor/event_log.h"
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 
 namespace wt::harness::process {
 

@@ -17,7 +17,7 @@
 #include <sstream>
 #include <tuple>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/shared_lines.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/supervisor/supervisor.h"
 #include "sim/kernel/hash.h"
 

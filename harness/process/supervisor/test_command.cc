@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/supervisor/debugger.h"
 #include "harness/process/supervisor/gradle_locks.h"
 #include "harness/process/supervisor/pause_ledger.h"

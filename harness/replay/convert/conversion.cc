@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/core/timeline/mismatches.h"
+#include "harness/core/diagnosis/mismatches.h"
 #include "harness/replay/convert/run_troubles.h"
 #include "harness/replay/scenario/play.h"
 
@@ -81,7 +81,7 @@ std::vector<Trouble> missing_troubles(const scenario::Scenario& written, const T
   std::vector<Trouble> own = observe_scenario(written).troubles;
   std::vector<Trouble> missing;
   for (const Trouble& recorded : transcript.troubles) {
-    if (recorded.error == kAdvice) continue;
+    if (recorded.error == diagnosis::kAdvice) continue;
     // Simulated clients have other names and times, and make other requests.
     const auto twin = std::ranges::find_if(own, [&recorded](const Trouble& one) {
       return one.kind == recorded.kind && one.error == recorded.error &&

@@ -46,22 +46,6 @@ std::vector<std::pair<ActionRef, ActionRef>> retries_of_held(std::list<Action>& 
   return retries;
 }
 
-// A broker's response leaves a record in the trace, but a client's own timer does not. Returns by when such a
-// timer has ended the command, or `traced_ns` if none has.
-TimeNs latest_end_ns(const Action& command, TimeNs traced_ns, bool is_pulsar) {
-  constexpr DurationNs kQuietPoll_ns = 50 * kMillisecond_ns;
-  const std::string word = text_at(command.call, "do");
-  const std::int64_t count = number_at(command.call, "count");
-  if (word == "run_program" || word == "transform") return kNever_ns;
-  if (word == "poll" && count == 0 && is_pulsar) return traced_ns + kQuietPoll_ns;
-  const bool has_given_up = (word == "poll" && std::ssize(command.records) < count) ||
-                            command.error == "Timeout" || command.error == "REQUEST_TIMED_OUT" ||
-                            command.error == "NETWORK_EXCEPTION";
-  if (!has_given_up) return traced_ns;
-  if (!command.call.contains("wait_ms")) return kNever_ns;
-  return std::max(traced_ns, saturating_add(command.begin_ns, from_ms(number_at(command.call, "wait_ms"))));
-}
-
 }  // namespace
 
 // Simulated clients have other names and make other requests, so such filters and all counts are left out.
@@ -172,7 +156,6 @@ ActionRef Draft::add(Action action) {
 }
 
 void Draft::catch_up() {
-  collect_responses(simulated_.kernel().now());
   add_topics();
   add_crashes();
   for (auto at = connections_.begin(); at != connections_.end();) {
@@ -395,22 +378,12 @@ void Draft::on_response(std::string_view response) {
   executing_.reset();
 }
 
-void Draft::on_record(TimeNs time_ns) {
-  collect_responses(last_record_ns_);
-  last_record_ns_ = time_ns;
-}
-
-void Draft::collect_responses(TimeNs limit_ns) {
-  std::erase_if(pending_, [&](const auto& one) {
-    if (!simulated_.answered(one.first)) return false;
-    const std::string question = json::serialize(json::object{{"get", "operation"}, {"id", one.first}});
-    take_response(one.second, cluster::parse_answer(simulated_.query(question)));
-    Action& command = *one.second;
-    const bool is_pulsar = simulated_.clients().topic_of(text_at(command.call, "client")) != nullptr;
-    const TimeNs end_ns = latest_end_ns(command, std::max(command.begin_ns, last_record_ns_), is_pulsar);
-    if (!command.is_background) command.end_ns = std::min(end_ns, limit_ns);
-    return true;
-  });
+void Draft::on_operation_end(std::uint64_t operation) {
+  const auto ended = pending_.extract(operation);
+  if (ended.empty()) return;
+  const std::string question = json::serialize(json::object{{"get", "operation"}, {"id", operation}});
+  take_response(ended.mapped(), cluster::parse_answer(simulated_.query(question)));
+  if (!ended.mapped()->is_background) ended.mapped()->end_ns = simulated_.kernel().now();
 }
 
 void Draft::take_response(ActionRef command, const json::object& response) {

@@ -5,7 +5,9 @@
 
 #include "harness/core/simulation/simulated_cluster.h"
 #include "harness/replay/convert/transcript.h"
-#include "sim/pulsar/handlers/command_watcher.h"
+#include "sim/faults/events.h"
+#include "sim/kafka/events.h"
+#include "sim/pulsar/events.h"
 
 namespace wt::harness::convert {
 
@@ -63,7 +65,7 @@ class Draft {
   void on_call(std::string_view request);
   void on_response(std::string_view response);
   void on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
-  void on_record(TimeNs time_ns);
+  void on_operation_end(std::uint64_t operation);
   // Decides by the stored records which of the unanswered sends had an effect.
   void finish();
 
@@ -81,15 +83,12 @@ class Draft {
   void add_topics();
   void add_crashes();
   bool changes_nothing(const json::object& call);
-  // Takes the responses that pending commands have got. None counts as later than that time.
-  void collect_responses(TimeNs limit_ns);
   void take_response(ActionRef command, const json::object& response);
   void settle_sends();
 
   SimulatedCluster& simulated_;
   Transcript& transcript_;
   std::uint64_t sequence_ = 0;
-  TimeNs last_record_ns_ = 0;
   std::map<ConnectionId, bool> is_real_;
   std::map<std::size_t, std::set<ConnectionId>> connections_;
   std::vector<Open> open_;
@@ -111,14 +110,8 @@ class Draft {
   bool has_http_clients_ = false;  // They can create topics through Pulsar's admin API.
 };
 
-std::unique_ptr<kafka::RequestWatcher> watch_kafka_clients(Draft& draft);
-std::unique_ptr<pulsar::CommandWatcher> watch_pulsar_clients(Draft& draft);
-
-// Returns the command for a rule that does once what `rule` did at its hit number `hits`.
-json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAction action);
-bool is_inside_write(std::uint64_t point_hash);
-
-// Reads the list `records` of a command or a response.
-Records records_in(const json::object& from, const std::string& topic);
+// These add the requests of real clients to the draft, for as long as the result exists.
+std::unique_ptr<Observer> watch_kafka_clients(Draft& draft);
+std::unique_ptr<Observer> watch_pulsar_clients(Draft& draft);
 
 }  // namespace wt::harness::convert

@@ -47,44 +47,21 @@ void HttpClients::on_input(const Entry& input) {
   if (input.kind == EntryKind::accept && decode(input.payload.bytes(), accepted) &&
       accepted.listener < listeners_.size() && pulsar::is_web_service(listeners_[accepted.listener].service))
     draft_.see_http_client();
-  if (input.kind == EntryKind::half_close || input.kind == EntryKind::reset) readers_.erase(input.connection);
-  if (input.kind != EntryKind::bytes || input.payload.empty()) return;
-  const auto [found, is_new] = readers_.try_emplace(input.connection);
-  std::optional<http::RequestReader>& reader = found->second;
-  // An accept names no connection. A frame of Kafka or Pulsar that began with a letter would exceed 1 GiB.
-  if (is_new && absl::ascii_isupper(input.payload.bytes().front())) reader.emplace();
-  if (!reader) return;
-  for (auto state = reader->feed(input.payload.text()); state == http::RequestReader::State::ready;
-       state = reader->state())
-    sent_.push_back({input.connection, reader->pop()});
 }
 
-void HttpClients::on_record(const TraceRecord& record) {
-  if (record.label->hash == ("http.request"_label).hash()) begin(record);
-  if (record.label->hash == ("http.answered"_label).hash()) end(record.a, static_cast<int>(record.b));
-}
-
-void HttpClients::begin(const TraceRecord& taken) {
-  if (std::ranges::count(simulated_.streams().connections_of(simulated_.outside_node()), taken.a) == 0)
-    return;
-  const auto fits = [&taken](const Sent& one) {
-    return hash_text(one.request.method) == taken.b && one.request.body.size() == taken.c;
-  };
-  auto sent = std::ranges::find_if(
-      sent_, [&](const Sent& one) { return fits(one) && one.recorded_connection == taken.a; });
-  // In the replay of another release's recording, connections can have other ids.
-  if (sent == sent_.end()) sent = std::ranges::find_if(sent_, fits);
-  if (sent == sent_.end()) return;
-  std::optional<json::object> call = command_of_request(sent->request);
-  const bool is_text = is_utf8(sent->request.body) && is_utf8(sent->request.target);
-  sent_.erase(sent);
+void HttpClients::on_http_request(const events::HttpRequest& event) {
+  const http::Request& request = event.request;
+  if (!simulated_.streams().is_external(request.connection)) return;
+  std::optional<json::object> call = command_of_request(request);
   if (!call) return;
-  if (!is_text) return draft_.note("An HTTP request that is not UTF-8 is left out.");
-  draft_.begin_request(*std::move(call), taken.a);
+  if (!is_utf8(request.body) || !is_utf8(request.target))
+    return draft_.note("An HTTP request that is not UTF-8 is left out.");
+  draft_.begin_request(*std::move(call), request.connection);
 }
 
-void HttpClients::end(ConnectionId connection, int status) {
-  const std::optional<ActionRef> ended = draft_.end_request(connection);
+void HttpClients::on_http_response(const events::HttpResponse& response) {
+  const int status = response.status;
+  const std::optional<ActionRef> ended = draft_.end_request(response.connection);
   if (!ended) return;
   Action& request = **ended;
   request.http_status = status;

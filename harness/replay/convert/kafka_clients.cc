@@ -9,6 +9,7 @@
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/rejections.h"
+#include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/consumer_groups.h"
@@ -90,11 +91,15 @@ bool asks_by_time(const kafka::ListOffsetsRequest& lookup) {
   });
 }
 
-class KafkaClients final : public kafka::RequestWatcher {
+class KafkaClients final : public Observer {
  public:
   explicit KafkaClients(Draft& draft) : draft_(draft), survivors_(draft) {}
 
-  void on_request(const SeenRequest& seen, const schema::AnyMessage& body) override {
+  bool needs_every_request() const override { return true; }
+
+  void on_kafka_arrival(const events::KafkaArrival& event) override {
+    const kafka::SeenRequest seen = kafka::seen_request(event.request);
+    const schema::AnyMessage& body = event.request.request.body;
     if (!draft_.is_real(seen.connection)) return;
     Request& request = requests_[seen.connection] = {};
     if (survivors_.take_request(seen, body)) return;
@@ -140,12 +145,17 @@ class KafkaClients final : public kafka::RequestWatcher {
     }
   }
 
-  void on_result(const SeenRequest& seen, const schema::AnyMessage& body) override {
+  void on_kafka_result(const events::KafkaResult& event) override {
+    const kafka::SeenRequest seen = kafka::seen_header(event.request);
+    const schema::AnyMessage& body = event.reply.body;
     survivors_.on_result(seen, body);
     if (requests_.contains(seen.connection)) settle(seen, body);
   }
 
-  void on_answer(const SeenRequest& seen, const schema::AnyMessage& body) override {
+  void on_kafka_response(const events::KafkaResponse& event) override {
+    if (event.reply.kind != kafka::Reply::Kind::answer) return;
+    const kafka::SeenRequest seen = kafka::seen_header(event.request);
+    const schema::AnyMessage& body = event.reply.body;
     if (!requests_.contains(seen.connection)) return;
     settle(seen, body);  // A rule may have responded in the broker's place.
     const ErrorCode code = kafka::first_error(body.table(), body.object());
@@ -545,11 +555,12 @@ class KafkaClients final : public kafka::RequestWatcher {
   std::map<ConnectionId, std::size_t> readers_;
   std::map<std::pair<ConnectionId, Place>, std::int64_t> positions_;
   std::map<Place, std::map<std::int64_t, Record>> acquired_;
+  Observation observation_{draft_.cluster().kernel().observers(), *this};
 };
 
 }  // namespace
 
-std::unique_ptr<kafka::RequestWatcher> watch_kafka_clients(Draft& draft) {
+std::unique_ptr<Observer> watch_kafka_clients(Draft& draft) {
   return std::make_unique<KafkaClients>(draft);
 }
 

@@ -55,11 +55,13 @@ bool has_bit(const std::vector<std::int64_t>& bits, std::size_t index) {
          ((static_cast<std::uint64_t>(bits[index / 64]) >> (index % 64)) & 1) != 0;
 }
 
-class PulsarClients final : public pulsar::CommandWatcher {
+class PulsarClients final : public Observer {
  public:
   explicit PulsarClients(Draft& draft) : draft_(draft) {}
 
-  void on_command(const CommandSubject& subject, const pulsar::Frame& frame) override {
+  void on_pulsar_arrival(const events::PulsarArrival& event) override {
+    const CommandSubject& subject = event.subject;
+    const pulsar::Frame& frame = event.frame;
     const ConnectionId connection = subject.connection;
     if (!draft_.is_real(connection)) return;
     const auto type = static_cast<CommandType>(frame.type);
@@ -87,9 +89,11 @@ class PulsarClients final : public pulsar::CommandWatcher {
     }
   }
 
-  void on_sent(std::int32_t, std::uint64_t connection, const SliceList& bytes) override {
+  void on_pulsar_response(const events::PulsarResponse& event) override {
+    const std::uint64_t connection = event.connection;
     if (!draft_.is_real(connection)) return;
-    const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(flatten(bytes).from(sizeof(std::uint32_t)));
+    const StatusOr<pulsar::Frame> frame =
+        pulsar::parse_frame(flatten(event.frame).from(sizeof(std::uint32_t)));
     if (!frame.ok()) return;
     if (const auto ready = command_in<pulsar::CommandProducerSuccess>(*frame)) {
       if (ready->producer_ready) start(connection, ready->request_id, producers_, ready->topic_epoch);
@@ -376,11 +380,12 @@ class PulsarClients final : public pulsar::CommandWatcher {
   std::multimap<Id, ActionRef> ends_;
   std::map<std::string, std::set<std::size_t>> participants_;  // By transaction.
   std::uint64_t transaction_timeout_ms_ = 0;                   // Of the latest transaction.
+  Observation observation_{draft_.cluster().kernel().observers(), *this};
 };
 
 }  // namespace
 
-std::unique_ptr<pulsar::CommandWatcher> watch_pulsar_clients(Draft& draft) {
+std::unique_ptr<Observer> watch_pulsar_clients(Draft& draft) {
   return std::make_unique<PulsarClients>(draft);
 }
 

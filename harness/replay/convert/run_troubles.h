@@ -3,28 +3,25 @@
 
 #include <vector>
 
-#include "harness/core/timeline/timeline.h"
+#include "harness/core/diagnosis/diagnosis.h"
 #include "harness/replay/convert/transcript.h"
 #include "sim/broker/border.h"
+#include "sim/cluster/commands/command.h"
+#include "sim/cluster/events.h"
 
 namespace wt::harness::convert {
 
-class RunTroubles final : public TraceObserver {
+class RunTroubles final : public Observer {
  public:
-  explicit RunTroubles(cluster::Cluster& cluster)
-      : cluster_(cluster), timeline_(cluster, {.most_events = 1}) {
-    cluster_.kernel().trace().observe(this);
-  }
-  RunTroubles(const RunTroubles&) = delete;
-  RunTroubles& operator=(const RunTroubles&) = delete;
-  ~RunTroubles() override { cluster_.kernel().trace().unobserve(this); }
+  explicit RunTroubles(cluster::Cluster& cluster) : cluster_(cluster), diagnosis_(cluster) {}
 
-  void on_record(const TraceRecord& record) override {
-    if (record.label->hash == ("fault.hit"_label).hash())
-      ++faults_[{record.b, static_cast<FaultAction>(record.c)}];
-    if (record.label->hash != ("cluster.command"_label).hash() || record.a != hash_text("reset")) return;
+  void on_fault_hit(const events::FaultHit& hit) override {
+    ++faults_[{hit.site.point->hash, hit.fault.action}];
+  }
+  void on_command_start(const events::CommandStart& start) override {
+    if (start.command.name != "reset") return;
     collect();
-    timeline_.forget_troubles();
+    diagnosis_.forget();
   }
   const FiredFaults& faults() const noexcept { return faults_; }
   // Returns the troubles at the end, and those that each reset has met.
@@ -46,13 +43,14 @@ class RunTroubles final : public TraceObserver {
 
  private:
   void collect() {
-    for (Trouble& trouble : timeline_.all_troubles(kAtTheEnd)) troubles_.push_back(std::move(trouble));
+    for (Trouble& trouble : diagnosis_.examine(diagnosis::kAtTheEnd)) troubles_.push_back(std::move(trouble));
   }
 
   cluster::Cluster& cluster_;
-  Timeline timeline_;
+  diagnosis::Diagnosis diagnosis_;
   std::vector<Trouble> troubles_;
   FiredFaults faults_;
+  Observation observation_{cluster_.kernel().observers(), *this};
 };
 
 }  // namespace wt::harness::convert

@@ -7,8 +7,8 @@
 
 #include <algorithm>
 
+#include "harness/core/diagnosis/mismatches.h"
 #include "harness/core/simulation/replay_session.h"
-#include "harness/core/timeline/mismatches.h"
 #include "harness/host/config/named_options.h"
 #include "harness/replay/convert/draft.h"
 #include "harness/replay/convert/http_clients.h"
@@ -24,27 +24,21 @@
 namespace wt::harness::convert {
 namespace {
 
-class DraftObserver final : public TraceObserver {
+class DraftObserver final : public Observer {
  public:
-  DraftObserver(Draft& draft, HttpClients& http_clients, WireTap* tap)
-      : draft_(draft), http_clients_(http_clients), tap_(tap) {}
-  void on_text(std::uint64_t /*hash*/, std::string_view text) override { last_text_ = text; }
-  void on_record(const TraceRecord& record) override {
-    draft_.on_record(record.time_ns);
-    http_clients_.on_record(record);
-    if (tap_ != nullptr) tap_->on_record(record);
-    if (record.label->hash == ("load.restored"_label).hash())
-      draft_.on_restored({last_text_, static_cast<std::int32_t>(record.b)},
-                         static_cast<std::int64_t>(record.c));
-    if (record.label->name == std::string_view("fault.hit"))
-      draft_.on_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
+  explicit DraftObserver(Draft& draft) : draft_(draft) {}
+
+  void on_operation_end(const events::OperationEnd& end) override { draft_.on_operation_end(end.operation); }
+  void on_log_restored(const events::LogRestored& event) override {
+    draft_.on_restored({event.leader.identity().topic, event.leader.identity().index},
+                       event.leader.log_end_offset());
+  }
+  void on_fault_hit(const events::FaultHit& hit) override {
+    draft_.on_hit(hit.fault.rule, hit.site.point->hash, hit.fault.action);
   }
 
  private:
   Draft& draft_;
-  HttpClients& http_clients_;
-  WireTap* tap_;
-  std::string last_text_;
 };
 
 // The addresses of plaintext listeners mean nothing to simulated clients.
@@ -222,11 +216,9 @@ ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const Journa
   const auto kafka_watcher = watch_kafka_clients(draft);
   const auto pulsar_watcher = watch_pulsar_clients(draft);
   HttpClients http_clients(draft, simulated);
-  const auto tap =
-      wire == nullptr ? nullptr : std::make_unique<WireTap>(draft, *wire, *kafka_watcher, *pulsar_watcher);
-  DraftObserver observer(draft, http_clients, tap.get());
-  simulated.cluster().controls().watcher = tap ? tap.get() : kafka_watcher.get();
-  simulated.cluster().pulsar_watcher() = tap ? tap.get() : pulsar_watcher.get();
+  const auto tap = wire == nullptr ? nullptr : std::make_unique<WireTap>(draft, *wire);
+  DraftObserver observer(draft);
+  const Observation observation{simulated.kernel().observers(), observer};
   simulated.on_execute([&](std::string_view request) {
     if (tap) tap->on_call(request);
     draft.on_call(request);
@@ -236,7 +228,6 @@ ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const Journa
     draft.on_response(response);
   });
   ReplayOptions watching;
-  watching.trace = &observer;
   watching.on_input = [&](const Entry& input) {
     draft.catch_up();
     http_clients.on_input(input);
@@ -245,8 +236,6 @@ ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const Journa
   ReplayResult result = replay_on(simulated, journal, watching);
   draft.catch_up();
   if (tap) tap->finish();
-  simulated.cluster().controls().watcher = nullptr;
-  simulated.cluster().pulsar_watcher() = nullptr;
   simulated.on_execute(nullptr);
   simulated.on_executed(nullptr);
   return result;
@@ -269,7 +258,7 @@ StatusOr<Transcript> transcribe(const JournalReader& journal, Wire* wire) {
   const ReplayResult result = replay_into(draft, simulated, journal, wire);
   out.troubles = troubles.finish();
   for (const Trouble& trouble : out.troubles) {
-    if (trouble.error == kAdvice)
+    if (trouble.error == diagnosis::kAdvice)
       out.notes.insert("The scenario is not checked for this advice: " + trouble.text);
   }
   if (!result.complete)

@@ -10,9 +10,9 @@
 #include <tuple>
 #include <vector>
 
+#include "harness/core/diagnosis/trouble.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/reader.h"
-#include "harness/core/timeline/trouble.h"
 #include "harness/replay/scenario/scenario.h"
 #include "sim/clients/record_headers.h"
 #include "sim/faults/rules.h"
@@ -24,6 +24,8 @@ using json_access::items;
 using json_access::member;
 using json_access::number_at;
 using json_access::text_at;
+
+using diagnosis::Trouble;
 
 using Place = std::pair<std::string, std::int32_t>;  // A topic and a partition.
 

@@ -9,6 +9,7 @@
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/server/rejections.h"
+#include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/trace_text.h"
@@ -103,8 +104,9 @@ void WireTap::finish() {
 
 // --- Kafka ---
 
-void WireTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  kafka_.on_request(seen, body);
+void WireTap::on_kafka_arrival(const events::KafkaArrival& event) {
+  const kafka::SeenRequest seen = kafka::seen_request(event.request);
+  const schema::AnyMessage& body = event.request.request.body;
   arriving_.reset();
   if (!draft_.is_real(seen.connection)) return working_.reset();
   const std::string api(kafka::find_api(seen.api_key)->name);
@@ -161,8 +163,9 @@ json::object WireTap::take_fetch(Exchange& exchange, ConnectionId connection,
   return cluster::parse_answer(kafka::trace_text(kafka::FetchResponse::kTable, &narrow, exchange.version));
 }
 
-void WireTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  kafka_.on_result(seen, body);
+void WireTap::on_kafka_result(const events::KafkaResult& event) {
+  const kafka::SeenRequest seen = kafka::seen_header(event.request);
+  const schema::AnyMessage& body = event.reply.body;
   answering_.reset();
   Exchange* const exchange = open_request(seen.connection);
   if (exchange == nullptr) return;
@@ -172,8 +175,10 @@ void WireTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessage
     take_fetch(*exchange, seen.connection, *fetch);
 }
 
-void WireTap::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  kafka_.on_answer(seen, body);
+void WireTap::on_kafka_response(const events::KafkaResponse& event) {
+  if (event.reply.kind != kafka::Reply::Kind::answer) return;
+  const kafka::SeenRequest seen = kafka::seen_header(event.request);
+  const schema::AnyMessage& body = event.reply.body;
   Exchange* const exchange = open_request(seen.connection);
   if (exchange == nullptr) return;
   const auto* const fetch = body.get<kafka::FetchResponse>();
@@ -198,12 +203,12 @@ void WireTap::on_input(const Entry& input) {
 
 // --- Pulsar ---
 
-void WireTap::on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) {
-  pulsar_.on_command(subject, frame);
+void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
+  const pulsar::CommandSubject& subject = event.subject;
   arriving_.reset();
   if (!draft_.is_real(subject.connection)) return working_.reset();
   const pulsar::CommandFields& fields = subject.command;
-  json::object body = cluster::frame_to_json(frame);
+  json::object body = cluster::frame_to_json(event.frame);
   const std::string api = text_at(body, "command");
   const RequestTraits traits = traits_of(fields.type);
   if (api.empty() || traits.purpose == Purpose::session) return;
@@ -228,10 +233,9 @@ void WireTap::on_command(const pulsar::CommandSubject& subject, const pulsar::Fr
          .awaited = fields.has_response() ? "response" : ""});
 }
 
-void WireTap::on_sent(std::int32_t broker, std::uint64_t id, const SliceList& bytes) {
-  pulsar_.on_sent(broker, id, bytes);
-  const auto known = connections_.find(id);
-  const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(flatten(bytes).from(sizeof(std::uint32_t)));
+void WireTap::on_pulsar_response(const events::PulsarResponse& event) {
+  const auto known = connections_.find(event.connection);
+  const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(flatten(event.frame).from(sizeof(std::uint32_t)));
   const auto arrival = frame.ok() ? clients::arrival_of(*frame) : std::nullopt;
   if (known == connections_.end() || !arrival) return;
   Connection& connection = known->second;
@@ -278,14 +282,8 @@ void WireTap::on_executed(std::string_view response) {
     wire_.expiries.back().error = text_at(member(cluster::parse_answer(response), "error"), "code");
 }
 
-void WireTap::on_record(const TraceRecord& record) {
-  if (record.label->hash == ("fault.hit"_label).hash())
-    add_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
-  for (auto at = connections_.begin(); at != connections_.end();) {
-    const bool is_open = draft_.is_open(at->first);
-    if (!is_open) close(at->second);
-    at = is_open ? std::next(at) : connections_.erase(at);
-  }
+void WireTap::on_connection_end(const events::ConnectionEnd& end) {
+  if (const auto ended = connections_.extract(end.connection)) close(ended.mapped());
 }
 
 std::optional<std::size_t> WireTap::struck_at(std::uint64_t point_hash) const {
@@ -299,7 +297,10 @@ std::optional<std::size_t> WireTap::struck_at(std::uint64_t point_hash) const {
   return is_busy ? working_ : std::nullopt;
 }
 
-void WireTap::add_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
+void WireTap::on_fault_hit(const events::FaultHit& event) {
+  const RuleId rule = event.fault.rule;
+  const FaultAction action = event.fault.action;
+  const std::uint64_t point_hash = event.site.point->hash;
   const auto state = draft_.cluster().rules().state(rule);
   if (action == FaultAction::observe || !state) return;
   Hit hit{rule, rule_for_one_hit(state->rule, state->hits, action_on_connection(action)),

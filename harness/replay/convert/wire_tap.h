@@ -1,4 +1,4 @@
-// Writes down the wire while a recording replays, and passes all that it sees on to the translating watchers.
+// Writes down the wire while a recording replays.
 #pragma once
 
 #include <map>
@@ -9,23 +9,24 @@
 #include "harness/replay/convert/draft.h"
 #include "harness/replay/convert/request_bodies.h"
 #include "harness/replay/convert/wire.h"
+#include "sim/network/events.h"
 
 namespace wt::harness::convert {
 
-class WireTap final : public kafka::RequestWatcher, public pulsar::CommandWatcher {
+class WireTap final : public Observer {
  public:
-  WireTap(Draft& draft, Wire& wire, kafka::RequestWatcher& kafka, pulsar::CommandWatcher& pulsar)
-      : draft_(draft), wire_(wire), kafka_(kafka), pulsar_(pulsar) {}
+  WireTap(Draft& draft, Wire& wire) : draft_(draft), wire_(wire) {}
 
-  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
-  void on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
-  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
-  void on_command(const pulsar::CommandSubject& subject, const pulsar::Frame& frame) override;
-  void on_sent(std::int32_t broker, std::uint64_t connection, const SliceList& bytes) override;
+  void on_kafka_arrival(const events::KafkaArrival& event) override;
+  void on_kafka_result(const events::KafkaResult& event) override;
+  void on_kafka_response(const events::KafkaResponse& event) override;
+  void on_pulsar_arrival(const events::PulsarArrival& event) override;
+  void on_pulsar_response(const events::PulsarResponse& event) override;
+  void on_fault_hit(const events::FaultHit& event) override;
+  void on_connection_end(const events::ConnectionEnd& end) override;
   void on_input(const Entry& input);
   void on_call(std::string_view request);
   void on_executed(std::string_view response);
-  void on_record(const TraceRecord& record);
   void finish();
 
  private:
@@ -45,12 +46,9 @@ class WireTap final : public kafka::RequestWatcher, public pulsar::CommandWatche
   void give_up(Connection& connection);
   void close(Connection& connection);
   std::optional<std::size_t> struck_at(std::uint64_t point_hash) const;
-  void add_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
 
   Draft& draft_;
   Wire& wire_;
-  kafka::RequestWatcher& kafka_;
-  pulsar::CommandWatcher& pulsar_;
   std::map<ConnectionId, Connection> connections_;
   std::optional<std::size_t> arriving_;     // The latest request, if it is of a real client.
   std::optional<std::size_t> answering_;    // The same for the latest one whose response is ready.
@@ -59,6 +57,7 @@ class WireTap final : public kafka::RequestWatcher, public pulsar::CommandWatche
   controller::ImagePtr image_;
   std::set<Uuid> topic_ids_;
   bool is_expiring_ = false;  // The command under way is the last of the wire's expiries.
+  Observation observation_{draft_.cluster().kernel().observers(), *this};
 };
 
 }  // namespace wt::harness::convert

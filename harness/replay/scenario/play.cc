@@ -13,11 +13,12 @@
 #include "harness/check/judge/replica_checks.h"
 #include "harness/check/judge/takeovers.h"
 #include "harness/check/witness/witness.h"
+#include "harness/core/diagnosis/diagnosis.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/runner/waiting_report.h"
 #include "harness/core/simulation/check_names.h"
 #include "harness/core/simulation/rule_request.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/core/timeline/timeline.h"
 #include "harness/host/system/file_sink.h"
 #include "harness/replay/scenario/expect.h"
@@ -88,7 +89,7 @@ class Player {
                                  .faults_only = true};
     if (story == Story::written) {
       timeline_ = std::make_unique<Timeline>(cluster_, listed);
-      troubles_ = std::make_unique<Timeline>(cluster_, TimelineOptions{.most_events = kMostOtherEvents});
+      troubles_ = std::make_unique<diagnosis::Diagnosis>(cluster_);
     }
     Kernel& kernel = cluster_.kernel();
     bool prepared = false;
@@ -116,7 +117,8 @@ class Player {
       played_.warnings.push_back(printable(warning.message));
     if (timeline_) played_.story = timeline_lines();
     if (troubles_ && played_.end != Played::End::good && !kernel.finding())
-      played_.diagnosis = printable_lines(diagnosis_text(troubles_->diagnose(kAtTheEnd)));
+      played_.diagnosis =
+          printable_lines(diagnosis_text(abridged_troubles(troubles_->examine(diagnosis::kAtTheEnd))));
     played_.hash = kernel.trace().hash();
     played_.events = kernel.steps();
     played_.duration_ns = kernel.now() - kernel.epoch();
@@ -355,7 +357,7 @@ class Player {
     }
     Background work{step.name, &step, line_};
     object answer = cluster::parse_answer(stage_.execute(call));
-    if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget_troubles();
+    if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget();
     if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
     if (const auto* const pending = answer.if_contains("pending")) {
       work.operation = pending->to_number<std::uint64_t>();
@@ -525,7 +527,7 @@ class Player {
   DurationNs longest_delay_ns_ = 0;  // of all rules so far
   std::unique_ptr<Timeline> timeline_;
   // The diagnosis needs the events of groups and transactions, which `timeline_` leaves out.
-  std::unique_ptr<Timeline> troubles_;
+  std::unique_ptr<diagnosis::Diagnosis> troubles_;
   std::uint64_t line_ = 0;            // the event of the step under way
   std::ptrdiff_t position_ = 0;       // of the step under way
   std::ptrdiff_t disrupted_end_ = 0;  // The steps before this position may fail.

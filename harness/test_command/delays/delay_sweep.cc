@@ -7,7 +7,7 @@
 #include <array>
 #include <cerrno>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/search/summary.h"

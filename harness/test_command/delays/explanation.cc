@@ -6,7 +6,7 @@
 
 #include <deque>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/plan.h"
 #include "harness/search/timeline_views.h"
 #include "harness/test_command/delays/pause_draw.h"

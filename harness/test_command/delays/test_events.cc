@@ -4,7 +4,7 @@
 #include <re2/re2.h>
 
 #include "harness/core/report/run_report.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/timeline_views.h"
 #include "harness/test_command/delays/whole_run.h"

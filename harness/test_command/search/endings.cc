@@ -9,7 +9,7 @@
 #include <array>
 
 #include "harness/core/report/run_report.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/kept_recordings.h"
 #include "harness/search/command_output.h"
 #include "harness/search/timeline_views.h"

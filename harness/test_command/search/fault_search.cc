@@ -8,8 +8,8 @@
 #include <cerrno>
 #include <span>
 
-#include "harness/core/timeline/glob.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/glob.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/search/test_names.h"

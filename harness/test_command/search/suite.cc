@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "harness/check/traffic/json_access.h"
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/host/system/environment.h"
 #include "harness/host/system/test_run.h"
 #include "harness/search/command_output.h"

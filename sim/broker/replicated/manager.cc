@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/broker/events.h"
 #include "sim/broker/replicated/replica.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
@@ -156,6 +157,7 @@ Task<void> ReplicaManager::send_proposals() {
 void ReplicaManager::fail_disk() {
   if (std::exchange(has_failed_disk_, true)) return;
   broker_.process().trace("disk.failed"_label, broker_.id());
+  observe(broker_.process(), events::DiskFailure{broker_.process().id()});
   broker_.process().spawn(halt());
 }
 

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <limits>
 
+#include "sim/broker/events.h"
 #include "sim/controller/elections.h"
 #include "sim/kernel/kernel.h"
 
@@ -150,13 +151,17 @@ std::deque<Loss>::iterator Oracle::find_loss(const PartitionKey& key, std::int32
 }
 
 void Oracle::note_growth(Process& process, const std::deque<Loss>::iterator& grown) {
-  process.trace("replica.loss.grown"_label, dropped_losses_ + (grown - losses_.begin()), grown->end);
+  const std::int64_t number = dropped_losses_ + (grown - losses_.begin());
+  process.trace("replica.loss.grown"_label, number, grown->end);
+  observe(process,
+          events::LogLoss{.server = process.id(), .loss = *grown, .number = number, .has_grown = true});
 }
 
 void Oracle::note(Process& process, Loss lost) {
   const std::int64_t number = dropped_losses_ + std::ssize(losses_);
   const Loss& noted = losses_.emplace_back(std::move(lost));
   process.trace("replica.loss"_label, number, noted.begin, hash_text(noted.topic));
+  observe(process, events::LogLoss{.server = process.id(), .loss = noted, .number = number});
   if (losses_.size() <= kMostLosses) return;
   losses_.pop_front();
   ++dropped_losses_;

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/broker/events.h"
 #include "sim/broker/replicated/manager.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
-#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
 
 namespace wt::broker::replicated {
@@ -210,7 +210,7 @@ void Replica::recover() {
     if (partition_.producers().find(id) == nullptr) forgotten.borrow(loaded, id);
   });
   partition_.set_snapshot(snapshot);
-  if (Observer* const observer = process().kernel().observer()) observer->on_restart(partition_, forgotten);
+  observe(process().kernel(), events::ReplicaRestart{partition_, forgotten});
 }
 
 void Replica::publish(std::int64_t high_watermark) {

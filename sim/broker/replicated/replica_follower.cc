@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/broker/events.h"
 #include "sim/broker/replicated/manager.h"
 #include "sim/broker/replicated/replica.h"
 #include "sim/faults/points.h"
@@ -87,6 +88,7 @@ Task<void> Replica::truncate(const FetchedPartition& fetched) {
   if (log_->end() >= fetched.position.end) co_return;
   process().trace("replica.truncated"_label, key_.second, log_->end(),
                   hash_text(partition_.identity().topic));
+  observe(process(), events::Truncation{partition_, log_->end()});
   const FaultSite site = partition_.site("replica.truncated"_point, {});
   co_await partition_.rules_.at(process(), site);
 }

@@ -3,7 +3,7 @@
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/controller_errors.h"
 #include "sim/controller/names.h"
-#include "sim/faults/observer.h"
+#include "sim/kernel/events.h"
 
 namespace wt::cluster::commands {
 namespace {

@@ -11,8 +11,8 @@
 #include "sim/cluster/commands/open_transactions.h"
 #include "sim/cluster/recovery.h"
 #include "sim/controller/names.h"
-#include "sim/faults/observer.h"
 #include "sim/kafka/groups/options.h"
+#include "sim/kernel/events.h"
 #include "sim/pulsar/topics/clearing.h"
 
 namespace wt::cluster::commands {

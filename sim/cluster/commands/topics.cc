@@ -8,9 +8,9 @@
 #include "sim/cluster/commands/http_requests.h"
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/cluster/replication.h"
+#include "sim/controller/events.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
-#include "sim/faults/observer.h"
 #include "sim/kafka/handlers/partition_errors.h"
 #include "sim/pulsar/topics/clearing.h"
 #include "sim/pulsar/topics/topic_properties.h"
@@ -172,7 +172,7 @@ Result<Nothing> delete_topic(const Context& context, const DeleteTopicRequest& r
     return run_operation<Nothing>(context, *request.client, request, &delete_topic_operation);
   controller::DeleteTopics deletion;
   deletion.topics.emplace_back().name = controller::kafka_topic_name(request.name);
-  observe_deletion(context.cluster.kernel(), deletion);
+  observe(context.cluster.kernel(), events::TopicDeletion{deletion});
   const Pending<Nothing> pending(context);
   const auto confirm = clients::begin_changes(
       context.clients.history(), {{TopicChange::Kind::delete_topic, {*deletion.topics.front().name, 0}}});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/broker/events.h"
 #include "sim/broker/settings.h"
 #include "sim/cluster/dump/log_loading.h"
 #include "sim/cluster/dump/metadata.h"
@@ -13,8 +14,8 @@
 #include "sim/cluster/dump/seeds.h"
 #include "sim/cluster/dump/steps.h"
 #include "sim/cluster/replication.h"
+#include "sim/controller/events.h"
 #include "sim/controller/names.h"
-#include "sim/faults/observer.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/options.h"
 #include "sim/kernel/leniency.h"
@@ -280,9 +281,10 @@ class Loader : public std::enable_shared_from_this<Loader> {
                 broker == nullptr ? nullptr : broker->find(name.first, name.second).partition)
           replica->set_snapshot({.end = partition->log_end_offset()});
       }
-      const std::uint64_t topic = kernel.trace().hash_of(name.first);
+      const std::uint64_t topic = hash_text(name.first);
       kernel.record(0, "load.restored"_label, topic, static_cast<std::uint64_t>(name.second),
                     static_cast<std::uint64_t>(partition->log_end_offset()));
+      observe(kernel, events::LogRestored{*partition});
     }
     return true;
   }
@@ -331,7 +333,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
     broker::Broker* const broker = any_broker();
     if (broker == nullptr) return false;
     if (const auto* const deletion = std::get_if<controller::DeleteTopics>(&change.request))
-      observe_deletion(cluster_.kernel(), *deletion);
+      observe(cluster_.kernel(), events::TopicDeletion{*deletion});
     steps_.start(broker->process(),
                  [self = shared_from_this(), broker, &change] { return send_change(*broker, change); });
     return true;

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "sim/controller/events.h"
 #include "sim/controller/quorum/redirect.h"
 #include "sim/faults/points.h"
 
@@ -99,6 +100,7 @@ void Member::settle() {
   if (const Epoch led = std::exchange(leads_in_, leads_now); led != leads_now) {
     if (led >= 0) {
       process_.trace("quorum.resigned"_label, led);
+      observe(process_, events::QuorumChange{.server = process_.id(), .epoch = led, .is_active = false});
       on_resigned_();
     }
     if (leads_now >= 0) process_.trace("quorum.elected"_label, leads_now, voter_.log().last().position.index);
@@ -163,6 +165,8 @@ Task<void> Member::until_established() {
 void Member::announce_active() {
   options_.on_active();
   process_.trace("quorum.active"_label, voter_.epoch());
+  observe(process_,
+          events::QuorumChange{.server = process_.id(), .epoch = voter_.epoch(), .is_active = true});
 }
 
 Task<bool> Member::append(Epoch epoch, const BatchPtr& batch, const ImagePtr& image) {

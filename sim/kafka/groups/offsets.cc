@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "sim/faults/observer.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/groups/offset_records.h"
 #include "sim/kafka/groups/offsets_only_group.h"
 #include "sim/kafka/groups/reasons.h"
@@ -258,7 +258,7 @@ ErrorCode delete_group(GroupShard& shard, std::string_view id, std::vector<Group
 namespace {
 
 // True when the group has no offsets left that are worth keeping.
-bool expire_group(GroupShard& shard, const Group& group, Observer* observer,
+bool expire_group(GroupShard& shard, const Group& group, const Kernel& kernel,
                   std::vector<GroupRecord>& records) {
   const OffsetStore& offsets = shard.offsets();
   const OffsetStore::Topics* topics = offsets.find(group.id());
@@ -274,7 +274,7 @@ bool expire_group(GroupShard& shard, const Group& group, Observer* observer,
       const std::int64_t since_ms = expiry->since_ms.value_or(offset.commit_ms);
       const bool old = offset.expire_ms ? now_ms >= *offset.expire_ms : since_ms <= now_ms - retention_ms;
       if (old && !wanted && !offsets.is_pending(group.id(), topic, partition)) {
-        if (observer != nullptr) observer->on_offset_expiry(group.id(), topic, partition, offset.offset);
+        observe(kernel, events::OffsetExpiry{group.id(), topic, partition, offset.offset});
         records.push_back(tombstone(group.id(), topic, partition));
       } else {
         all = false;
@@ -286,9 +286,9 @@ bool expire_group(GroupShard& shard, const Group& group, Observer* observer,
 
 }  // namespace
 
-void expire_offsets(GroupShard& shard, Observer* observer, std::vector<GroupRecord>& records) {
+void expire_offsets(GroupShard& shard, const Kernel& kernel, std::vector<GroupRecord>& records) {
   for (const auto& [id, group] : shard.groups()) {
-    if (expire_group(shard, *group, observer, records) && group->is_empty()) group->delete_records(records);
+    if (expire_group(shard, *group, kernel, records) && group->is_empty()) group->delete_records(records);
   }
 }
 

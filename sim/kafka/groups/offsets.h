@@ -28,7 +28,7 @@ ErrorCode delete_offsets(GroupShard& shard, const OffsetDeleteRequest& request,
 ErrorCode delete_group(GroupShard& shard, std::string_view group, std::vector<GroupRecord>& records);
 
 // Tombstones of offsets that are too old, and of groups that have nothing left.
-void expire_offsets(GroupShard& shard, Observer* observer, std::vector<GroupRecord>& records);
+void expire_offsets(GroupShard& shard, const Kernel& kernel, std::vector<GroupRecord>& records);
 // … of all offsets of a topic that was deleted, not of one that has taken its name since.
 void forget_topic(GroupShard& shard, const DeletedTopic& topic, std::vector<GroupRecord>& records);
 

@@ -6,8 +6,10 @@
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/offsets_only_group.h"
 #include "sim/kafka/groups/settings.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/probe.h"
+#include "sim/kernel/refusals.h"
 
 namespace wt::kafka {
 namespace {
@@ -257,7 +259,15 @@ std::string GroupShard::new_uuid() {
 }
 
 void GroupShard::trace(Label label, std::string_view group, std::string_view member, std::int64_t number) {
-  process_.trace(label, process_.traced(group), process_.traced(member), number);
+  process_.trace(label, hash_text(group), hash_text(member), number);
+}
+
+void GroupShard::report(const events::GroupChange& change) {
+  observe(process_, change);
+}
+
+void GroupShard::report_reason(std::string_view group, ErrorCode code, std::string_view reason) {
+  trace_reason(process_, "group " + std::string(group), error_name(code), reason);
 }
 
 // --- work that nobody asks for ---
@@ -290,7 +300,7 @@ Task<void> GroupShard::clean_up(std::shared_ptr<const DeletedTopics> topics,
   if (!known) co_return;
   Outcome all;
   if (topics == nullptr) {
-    expire_offsets(*this, process_.kernel().observer(), all.records);
+    expire_offsets(*this, process_.kernel(), all.records);
   } else {
     for (const DeletedTopic& topic : *topics) forget_topic(*this, topic, all.records);
   }

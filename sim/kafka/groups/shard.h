@@ -103,6 +103,8 @@ class GroupShard final : public GroupHost,
                  std::uint64_t park_tag) override;
   void cancel_timer(const GroupTimer& timer) override;
   void trace(Label label, std::string_view group, std::string_view member, std::int64_t number) override;
+  void report(const events::GroupChange& change) override;
+  void report_reason(std::string_view group, ErrorCode code, std::string_view reason) override;
 
   // --- broker::LogFollower ---
   void on_opened() override;

@@ -7,6 +7,7 @@
 #include "sim/broker/isolation.h"
 #include "sim/broker/pulsar_rules.h"
 #include "sim/broker/replicas.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/handlers/fetch_segment.h"
 #include "sim/kafka/handlers/fetch_session.h"
 #include "sim/kafka/handlers/fetch_wait.h"
@@ -15,6 +16,7 @@
 #include "sim/kafka/security/token_roles.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/fetch.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/refusals.h"
 
@@ -428,7 +430,7 @@ void FetchRun::count() const {
 void FetchRun::trace_positions() const {
   Process& process = context_.process;
   if (replica_id() >= 0) return;
-  process.trace("kafka.fetch.reader"_label, process.traced(context_.client_id), context_.connection.id,
+  process.trace("kafka.fetch.reader"_label, hash_text(context_.client_id), context_.connection.id,
                 request_.isolation_level);
   for (const Wanted& wanted : wanted_) {
     const bool is_outside = wanted.answer.error_code == ErrorCode::kOffsetOutOfRange;
@@ -436,8 +438,16 @@ void FetchRun::trace_positions() const {
     const auto covered = static_cast<std::int32_t>(
         std::clamp<std::int64_t>(wanted.covered, 0, std::numeric_limits<std::int32_t>::max()));
     process.trace(is_outside ? "kafka.fetch.outside"_label : "kafka.fetch.read"_label,
-                  process.traced(wanted.found.topic), pair_of(wanted.item.target.partition, covered),
+                  hash_text(wanted.found.topic), pair_of(wanted.item.target.partition, covered),
                   wanted.item.fetch_offset);
+    observe(process, events::FetchedRange{.client = context_.client_id,
+                                          .connection = context_.connection.id,
+                                          .is_read_committed = request_.isolation_level == 1,
+                                          .topic = wanted.found.topic,
+                                          .partition = wanted.item.target.partition,
+                                          .offset = wanted.item.fetch_offset,
+                                          .end = wanted.item.fetch_offset + covered,
+                                          .is_out_of_range = is_outside});
   }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/broker/settings.h"
 #include "sim/faults/points.h"
 #include "sim/formats/records/batch_validation.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/partition_errors.h"
 #include "sim/kafka/handlers/produce_now.h"
@@ -21,6 +22,7 @@
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kernel/finished_by.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/leniency.h"
 #include "sim/kernel/refusals.h"
@@ -344,10 +346,13 @@ void count_traffic(broker::Broker& broker, const broker::Found& found, Connectio
 // The records are in the log, and their client may never hear of it. Without a rule or a wait it does.
 void Parts::trace_doubt(const ProducePart& part, const broker::ProduceResult& stored) {
   if (stored.base_offset < 0 || !(is_one_way_ || meets_rules_ || process_.now() > began_ns_)) return;
-  const TraceValue client = process_.traced(client_id_);
-  const TraceValue topic = process_.traced(part.found.topic);
+  const TraceValue client = hash_text(client_id_);
+  const TraceValue topic = hash_text(part.found.topic);
   process_.trace("kafka.produce.writer"_label, client, topic, pair_of(broker_.id(), part.answer.index));
   process_.trace("kafka.produce.stored"_label, stored.base_offset, part.header.record_count, is_one_way_);
+  if (is_one_way_)
+    observe(process_, events::OneWayWrite{client_id_, part.found.topic, part.answer.index, stored.base_offset,
+                                          part.header.record_count});
 }
 
 Task<void> Parts::append_to_log(ProducePart& part) {

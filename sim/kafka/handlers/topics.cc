@@ -4,8 +4,8 @@
 #include "sim/broker/pulsar_rules.h"
 #include "sim/config/catalog.h"
 #include "sim/controller/configs.h"
+#include "sim/controller/events.h"
 #include "sim/controller/names.h"
-#include "sim/faults/observer.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/server/service.h"
@@ -133,7 +133,7 @@ Task<Reply> handle_create_topics(RequestContext& context) {
 Task<Reply> handle_delete_topics(RequestContext& context) {
   const auto& request = context.body<DeleteTopicsRequest>();
   const controller::DeleteTopics wanted = to_controller(request);
-  observe_deletion(context.process.kernel(), wanted);
+  observe(context.process.kernel(), events::TopicDeletion{wanted});
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, from_ms(std::max(1, request.timeout_ms)));
   DeleteTopicsResponse response;

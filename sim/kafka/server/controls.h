@@ -50,17 +50,6 @@ class RequestLog {
   std::deque<SeenRequest> seen_;
 };
 
-// Sees requests and their answers as they pass, and changes nothing. A request that gets no answer is never
-// heard of again.
-class RequestWatcher {
- public:
-  virtual ~RequestWatcher() = default;
-  virtual void on_request(const SeenRequest& seen, const schema::AnyMessage& body) = 0;
-  virtual void on_answer(const SeenRequest& seen, const schema::AnyMessage& body) = 0;
-  // The response as the broker made it, before a rule can lose or change it.
-  virtual void on_result(const SeenRequest& /*seen*/, const schema::AnyMessage& /*body*/) {}
-};
-
 // The connection over which each group member and each transactional producer was last heard. It tells whose
 // sessions and transactions belong to a process that has died.
 struct Speakers {
@@ -85,7 +74,6 @@ class ApiCaps {
   std::map<std::int16_t, schema::VersionRange> caps_;
 };
 
-class CoordinatorWatcher;
 class MutationQuotas;
 class ProducerNames;
 
@@ -96,15 +84,11 @@ struct Controls {
   RequestLog requests;
   // The subjects of client certificates wait here until a broker handles the connection's first request.
   std::map<std::uint64_t, std::string> certificate_subjects;
-  std::string next_client_host;       // The next connection that a broker accepts takes this address.
-  RequestWatcher* watcher = nullptr;  // outlives its place here
-  CoordinatorWatcher* coordinator_watcher = nullptr;
+  std::string next_client_host;  // The next connection that a broker accepts takes this address.
   ApiCaps api_caps;
   Continuation continuation;
   Speakers speakers;
   std::uint64_t answered_now = 0;  // requests that took the fast path
-
-  bool is_watched() const noexcept { return requests.on() || watcher != nullptr; }
 };
 
 }  // namespace wt::kafka

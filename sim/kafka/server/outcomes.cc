@@ -7,6 +7,7 @@
 #include "sim/broker/replicas.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/groups/coordinator.h"
@@ -18,7 +19,9 @@
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/single_produce.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::kafka {
@@ -188,7 +191,10 @@ class ResponseWalk {
 
  private:
   SubjectOutcome outcome(std::string_view subject, std::int32_t partition) const {
-    return {context_.broker, {context_.client_id, context_.request.api->name, subject, partition}};
+    const bool starts_client =
+        !subject.empty() && context_.request.body.get<InitProducerIdRequest>() != nullptr;
+    return {context_.broker,
+            {context_.client_id, context_.request.api->name, subject, partition, starts_client}};
   }
   void trace(std::string_view subject, std::int32_t partition, const FoundError& error) const {
     outcome(subject, partition).trace(error, injected_, context_.connection.denials);
@@ -229,13 +235,13 @@ void trace_stored(const RequestContext& context, const ProduceResponse::TopicPro
   constexpr std::uint64_t kOperation = hash_text("Produce");
   const std::string name = name_or_id(context.broker, topic.name, topic.topic_id);
   for (const auto& answer : topic.partition_responses)
-    trace_served(context.broker.process(), context.client_id, kOperation, subject_key(name, answer.index));
+    trace_served(context.broker.process(), {context.client_id, "Produce", name, answer.index}, kOperation);
 }
 
 // The first of the records that trace an assignment or committed offsets.
 void trace_group_client(const RequestContext& context, std::string_view group) {
-  const TraceValue client = context.process.traced(context.client_id);
-  const TraceValue name = context.process.traced(group);
+  const TraceValue client = hash_text(context.client_id);
+  const TraceValue name = hash_text(group);
   context.process.trace("kafka.group_client"_label, client, name, context.connection.id);
 }
 
@@ -246,6 +252,8 @@ void trace_assignment(const RequestContext& context, std::string_view group, std
   for (const auto& topic : topics) count += topic.partitions.size();
   trace_group_client(context, group);
   context.process.trace("kafka.assigned"_label, hash_text(member), count);
+  observe(context.process,
+          events::Assignment{context.client_id, context.connection.id, group, member, count});
 }
 
 template <class Topics, class Name>
@@ -259,6 +267,8 @@ void trace_committed(const RequestContext& context, std::string_view group, cons
       if (one.error_code != ErrorCode::kNone) continue;
       context.process.trace("kafka.committed"_label, subject_key(name, one.partition_index),
                             one.committed_offset);
+      observe(context.process, events::OffsetLookup{context.client_id, group, name, one.partition_index,
+                                                    one.committed_offset});
     }
   }
 }
@@ -316,8 +326,8 @@ void trace_produce_outcome(broker::Broker& broker, std::string_view client, std:
 
 void note_in_doubt(const RequestContext& context, const ProduceResponse& response) {
   for_each_stored(context, response, [&context](const broker::Found& found, const auto& answer) {
-    const TraceValue client = context.process.traced(context.client_id);
-    const TraceValue topic = context.process.traced(found.topic);
+    const TraceValue client = hash_text(context.client_id);
+    const TraceValue topic = hash_text(found.topic);
     context.process.trace("kafka.produce.writer"_label, client, topic,
                           pair_of(context.broker.id(), answer.index));
     context.process.trace("kafka.produce.stored"_label, answer.base_offset);

@@ -1,5 +1,6 @@
-// Traces what each response means for its client: a refusal with its reason, a success, an assignment or a
-// committed offset. The diagnosis thus needs no watcher, which would turn the produce fast path off.
+// Reports what each response means for its client: a refusal with its reason, a success, an assignment or a
+// committed offset. The diagnosis thus need not see every request, which would turn the produce fast path
+// off.
 #pragma once
 
 #include <string>

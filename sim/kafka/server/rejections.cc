@@ -5,10 +5,12 @@
 
 #include "sim/broker/broker.h"
 #include "sim/formats/records/batch_header.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/server/server.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/messages/transactions.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::kafka {
 namespace {
@@ -105,10 +107,10 @@ void trace_stale_producer(const RequestContext& context, const Reply& reply) {
   claimed->epoch = producer_epoch_in(context.request.body);
   if (claimed->epoch < 0) return;
   Process& process = context.process;
-  process.trace("kafka.stale_producer.request"_label, process.traced(context.client_id),
-                context.request.api->key, context.broker.id());
-  process.trace("kafka.stale_producer"_label, process.traced(claimed->transactional_id), claimed->epoch,
-                code);
+  process.trace("kafka.stale_producer.request"_label, hash_text(context.client_id), context.request.api->key,
+                context.broker.id());
+  process.trace("kafka.stale_producer"_label, hash_text(claimed->transactional_id), claimed->epoch, code);
+  observe(process, events::StaleProducer{context, claimed->transactional_id, claimed->epoch, code});
 }
 
 }  // namespace wt::kafka

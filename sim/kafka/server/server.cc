@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/broker/broker.h"
-#include "sim/faults/observer.h"
 #include "sim/faults/points.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/faults/corruption.h"
 #include "sim/kafka/faults/partial_answer.h"
 #include "sim/kafka/faults/request_names.h"
@@ -23,6 +23,7 @@
 #include "sim/kafka/server/own_names.h"
 #include "sim/kafka/server/producer_names.h"
 #include "sim/kafka/server/rejections.h"
+#include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/server/ursa.h"
 #include "sim/kafka/share/leader.h"
@@ -46,28 +47,6 @@ FaultSite site_of(const RequestContext& context, const FaultPoint& point, const 
 
 // How a client begins that speaks TLS to a listener without it: a handshake record of version 3.x.
 constexpr std::int64_t kTlsHandshake = 0x1603;
-
-// Without what the request names.
-SeenRequest seen_at(TimeNs now, const RequestContext& context) {
-  SeenRequest seen;
-  seen.time_ns = now;
-  seen.broker = context.broker.id();
-  seen.connection = context.connection.id;
-  seen.api_key = context.request.api->key;
-  seen.api_version = context.version();
-  seen.correlation_id = context.request.header.correlation_id;
-  seen.client_id = context.client_id;
-  seen.denials = context.connection.denials;
-  return seen;
-}
-
-// A watcher pairs a response with its request, so it must see both with resolved names.
-void show_to_watcher(const ByteStream& stream, const RequestContext& context, const Reply& reply) {
-  const Controls* const controls = context.service.controls();
-  if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer &&
-      reply.body && stream.open())
-    controls->watcher->on_answer(seen_at(context.process.now(), context), reply.body);
-}
 
 // API and version as one number, for the trace.
 std::int64_t call_of(std::int16_t api_key, Version version) {
@@ -294,6 +273,7 @@ Task<bool> KafkaServer::handle_bare_message(ByteStream& stream, ConnectionState&
 bool KafkaServer::is_taken(const ConnectionState& connection, const RequestPrefix& prefix) {
   if (takes(prefix.api_key, prefix.api_version)) return true;
   refuse(connection, "kafka.refused.version"_label, call_of(prefix.api_key, prefix.api_version));
+  observe(process_, events::UnsupportedVersion{prefix.api_key, prefix.api_version});
   return false;
 }
 
@@ -311,7 +291,9 @@ bool KafkaServer::is_permitted(const ConnectionState& connection, const ProduceN
 // for all else.
 bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame) {
   Controls* controls = service_.controls();
-  if (controls == nullptr || controls->is_watched() || broker_.rules().armed(FaultPath::kafka)) return false;
+  if (controls == nullptr || controls->requests.on() || process_.kernel().observers().need_every_request() ||
+      broker_.rules().armed(FaultPath::kafka))
+    return false;
   if (!broker_.image().quotas().empty()) return false;
   const std::optional<SingleProduce> request = read_single_produce(frame);
   if (!request || !takes(kProduceKey, request->version) || !stream.open()) return false;
@@ -320,10 +302,11 @@ bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connecti
   if (!produce.is_admitted_by(*producer_names_of(controls))) return false;
   process_.trace("kafka.request"_label, connection.id, call_of(kProduceKey, request->version),
                  static_cast<std::uint32_t>(request->correlation_id));
+  observe(process_, events::FastProduce{connection.id});
   Slice answer = produce.carry_out(connection.id, scratch_);
   constexpr std::uint64_t kOperation = hash_text("Produce");
   if (produce.is_stored())
-    trace_served(process_, request->client_id, kOperation, subject_key(produce.topic(), request->partition));
+    trace_served(process_, {request->client_id, "Produce", produce.topic(), request->partition}, kOperation);
   process_.trace("kafka.answer"_label, connection.id, kProduceKey, answer.size());
   stream.write_one(std::move(answer));
   ++controls->answered_now;
@@ -382,33 +365,18 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
   if (Controls* controls = service_.controls()) {
     auto subject = controls->certificate_subjects.extract(connection.id);
     if (!subject.empty()) connection.certificate_subject = std::move(subject.mapped());
+    if (controls->requests.on()) controls->requests.add(seen_request(context));
   }
-  note(context);
+  observe(process_.kernel(), events::KafkaArrival{context});
   if (admitted == Admission::wrong_state) {
     const Reply wrong = error_reply(context, ErrorCode::kIllegalSaslState);
     if (wrong.kind == Reply::Kind::answer) trace_outcome(context, wrong.body);
-    show_to_watcher(stream, context, wrong);
+    if (wrong.body && stream.open()) observe(process_.kernel(), events::KafkaResponse{context, wrong});
     if (wrong.kind == Reply::Kind::answer) send(stream, context, wrong);
     co_return false;
   }
   const bool go_on = co_await handle_request(stream, context, in_answer);
   co_return go_on;
-}
-
-// For the operator's list; leaves no mark in the run.
-void KafkaServer::note(const RequestContext& context) {
-  Controls* controls = service_.controls();
-  if (controls == nullptr || !controls->is_watched()) return;
-  SeenRequest seen = seen_at(process_.now(), context);
-  FaultNames names = names_in(context);
-  if (!names.partitions.empty()) {
-    seen.topic = std::move(names.partitions.front().topic);
-    seen.partition = names.partitions.front().partition;
-  }
-  if (!names.groups.empty()) seen.group = std::move(names.groups.front());
-  if (!names.transactional_ids.empty()) seen.transactional_id = std::move(names.transactional_ids.front());
-  if (controls->watcher != nullptr) controls->watcher->on_request(seen, context.request.body);
-  controls->requests.add(std::move(seen));
 }
 
 // Between the two fault points of every request. Rules may come while a request is served.
@@ -420,7 +388,6 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
   FaultDecision before;
   const bool watched = rules.armed(FaultPath::kafka);
   const TimeNs began_ns = process_.now();
-  if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_arrival(context);
   if (watched) {
     names = names_in(context);
     const FaultSite received = site_of(context, "kafka.request.received"_point, names);
@@ -438,9 +405,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
   }
   if (const auto* produced = is_disarmed && reply.body ? reply.body.get<ProduceResponse>() : nullptr)
     note_in_doubt(context, *produced);
-  const Controls* const controls = service_.controls();
-  if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer)
-    controls->watcher->on_result(seen_at(process_.now(), context), reply.body);
+  if (reply.kind == Reply::Kind::answer) observe(process_.kernel(), events::KafkaResult{context, reply});
   if (!broker_.image().quotas().empty() || before.is(FaultAction::throttle))
     throttle(context, reply, before.is(FaultAction::throttle) ? before.delay_ns : 0);
   FaultDecision after;
@@ -469,9 +434,9 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     trace_outcome(context, reply.body, injected);
     if (const auto* produced = reply.body.get<ProduceResponse>())
       note_acknowledged(context, *produced, watched || process_.now() > began_ns);
-    if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_response(context, reply);
+    // The names in the response are still those of the request that observers have seen.
+    observe(process_.kernel(), events::KafkaResponse{context, reply});
   }
-  show_to_watcher(stream, context, reply);
   if (own_names != nullptr) own_names->restore(reply.body, context.version());
   const bool sent = reply.kind == Reply::Kind::none || send(stream, context, reply);
   co_return sent && !reply.last;
@@ -503,7 +468,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     co_return error_reply(context, ErrorCode::kUnsupportedVersion);
   }
   Reply reply;
-  if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_request(context);
+  observe(process_.kernel(), events::KafkaRequest{context});
   Handler inner = broker_.image().quotas().empty() ? handler : &run_within_quotas;
   if (needs_active_controller(context)) inner = &refuse_as_standby;
   if (service_.options().authorizer) {
@@ -514,7 +479,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     reply = co_await inner(context);
   }
   trace_stale_producer(context, reply);
-  if (Observer* const observer = process_.kernel().observer()) observer->on_kafka_result(context, reply);
+  observe(process_.kernel(), events::KafkaHandled{context, reply});
   co_return reply;
 }
 

@@ -76,7 +76,6 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   Task<bool> handle_frame(ByteStream& stream, ConnectionState& connection, const Slice& frame);
   // `own_names`: those of the client, for the answer; null: it has none.
   Task<bool> handle_request(ByteStream& stream, RequestContext& context, const OwnNames* own_names);
-  void note(const RequestContext& context);
   Task<Reply> refuse_part(RequestContext& context, const FaultDecision& fault, const FaultNames& names);
   Task<Reply> run_handler(RequestContext& context);
   void throttle(RequestContext& context, Reply& reply, DurationNs by_rule_ns);

@@ -9,7 +9,9 @@
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/formats/records/batch_builder.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/handlers/partition_errors.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
@@ -111,10 +113,12 @@ struct DeadLetterQueues::Job {
   }
 
   void trace_outcome(Process& process, ErrorCode code) const {
-    process.trace("share.dead_letters.range"_label, process.traced(source.name()), range.first_offset,
+    process.trace("share.dead_letters.range"_label, hash_text(source.name()), range.first_offset,
                   range.last_offset + 1 - range.first_offset);
-    const TraceValue who = process.traced(group);
-    process.trace("share.dead_letters"_label, who, process.traced(topic), code);
+    const TraceValue who = hash_text(group);
+    process.trace("share.dead_letters"_label, who, hash_text(topic), code);
+    observe(process, events::DeadLetters{group, source, range.first_offset,
+                                         range.last_offset + 1 - range.first_offset, topic, code});
   }
 
   void add(std::int64_t offset, const CopiedRecord& copied, std::int64_t now_ms,

@@ -1,7 +1,9 @@
 #include "sim/kafka/transactions/coordinator.h"
 
 #include "sim/controller/names.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/groups/coordinator.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
@@ -50,15 +52,14 @@ bool trusts_memory(const TransactionPlan& plan, std::int16_t client_version) {
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(Process& process, broker::Broker& broker, broker::Peers& peers,
-                                               const TransactionSettings& settings,
-                                               CoordinatorWatcher* const& watcher)
+                                               const TransactionSettings& settings)
     : process_(process),
       broker_(broker),
       peers_(peers),
       settings_(settings),
       topic_(process, broker, transactions_topic(settings)),
       marker_writer_(process, broker, settings.switches.strict_marker_epoch),
-      services_{process, broker, peers, settings_, codec_, producer_ids_, watcher} {
+      services_{process, broker, peers, settings_, codec_, producer_ids_} {
   codec_.add(transaction_record_type());
   peers_.serve<JoinTransaction>(*this);
   peers_.serve<WriteMarkers>(marker_writer_);
@@ -96,8 +97,10 @@ Task<TransactionPlan> TransactionCoordinator::init(const TransactionCall& call, 
     TransactionPlan planned = plan_init(entry, request, context);
     if (planned.next && entry != nullptr && !request.expected) {
       Process& process = services_.broker.process();
-      process.trace("transaction.taken_over"_label, process.traced(call.transactional_id),
+      process.trace("transaction.taken_over"_label, hash_text(call.transactional_id),
                     entry->now.producer.epoch);
+      observe(process, events::ProducerFence{events::ProducerFence::Cause::newer_instance,
+                                             call.transactional_id, entry->now.producer.epoch});
     }
     return planned;
   };
@@ -157,10 +160,10 @@ Task<JoinTransaction::Response> TransactionCoordinator::answer(const JoinTransac
 }
 
 void TransactionCoordinator::report(const Confirmation& confirmation) const {
-  if (services_.watcher == nullptr) return;
+  if (!process_.kernel().observers().want<events::TransactionConfirmed>()) return;
   ErrorCode code = ErrorCode::kNone;
   const std::shared_ptr<TransactionShard> shard = shard_of(confirmation.transactional_id, code);
-  if (shard != nullptr) services_.watcher->on_confirmation(*shard, confirmation);
+  if (shard != nullptr) observe(process_.kernel(), events::TransactionConfirmed{*shard, confirmation});
 }
 
 // --- following the metadata ---

@@ -13,12 +13,20 @@
 
 namespace wt::kafka {
 
+// A coordinator has agreed to a request of transaction version 1 from its memory alone. Only a write would
+// have told it that it is deposed.
+struct Confirmation {
+  std::string_view transactional_id;
+  ProducerIdentity producer;
+  std::vector<TransactionPartition> partitions;  // It is empty if the request was to end the transaction.
+};
+
 class TransactionCoordinator final : public ProcessPart,
                                      public controller::MetadataListener,
                                      public broker::PeerService<JoinTransaction> {
  public:
   TransactionCoordinator(Process& process, broker::Broker& broker, broker::Peers& peers,
-                         const TransactionSettings& settings, CoordinatorWatcher* const& watcher);
+                         const TransactionSettings& settings);
 
   const TransactionSettings& settings() const noexcept { return settings_; }
   ProducerIds& producer_ids() noexcept { return producer_ids_; }

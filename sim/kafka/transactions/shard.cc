@@ -6,7 +6,9 @@
 #include "sim/faults/points.h"
 #include "sim/kafka/coordinators/append.h"
 #include "sim/kafka/coordinators/write_settings.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/transactions/invariants.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/probe.h"
 #include "sim/kernel/refusals.h"
@@ -126,7 +128,7 @@ Task<ErrorCode> TransactionShard::write(const TransactionCall& call, const Trans
   co_await pass("txn.prepared"_point, call);
   if (log_.stopped()) co_return ErrorCode::kNotCoordinator;
 
-  if (services_.watcher != nullptr) services_.watcher->on_write(*this, id);
+  observe(process_.kernel(), events::TransactionWrite{*this, id});
   TransactionLogKey key;
   key.transactional_id = id;
   std::vector<CoordinatorRecord> records;
@@ -231,8 +233,9 @@ void TransactionShard::take_over(const std::string& id, const Transaction& read)
   endings_.erase(id);
   // Until all its markers are written, its end is under way.
   kept.entry.pending = is_preparing(kept.entry.now.state);
-  process_.trace("transaction.state"_label, process_.traced(id), kept.entry.now.state,
+  process_.trace("transaction.state"_label, hash_text(id), kept.entry.now.state,
                  kept.entry.now.producer.epoch);
+  observe(process_, events::TransactionChange{*this, id, kept.entry});
   WT_PROBE(!log_.ready() && own, "transaction.unknown_write_found");
   if (!log_.ready()) return;
   if (kept.entry.pending) begin_ending(id, kept.entry.now);

@@ -20,7 +20,7 @@
 #include "sim/kafka/transactions/producer_ids.h"
 #include "sim/kafka/transactions/records.h"
 #include "sim/kafka/transactions/settings.h"
-#include "sim/kafka/transactions/watcher.h"
+#include "sim/kafka/transactions/transaction.h"
 
 namespace wt::kafka {
 
@@ -32,7 +32,6 @@ struct TransactionServices {
   const TransactionSettings& settings;
   const RecordCodec& codec;
   ProducerIds& producer_ids;
-  CoordinatorWatcher* const& watcher;  // It is null while nobody watches.
 };
 
 // Who asks for what; the views must live until the answer is there.

@@ -1,7 +1,9 @@
 // TransactionShard: transactions that take too long, and ids that nobody uses any more.
 #include <algorithm>
 
+#include "sim/kafka/events.h"
 #include "sim/kafka/transactions/shard.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
@@ -93,7 +95,11 @@ Task<void> TransactionShard::time_out(std::string id, bool early, [[maybe_unused
     if (!late) return refuse_plan(ErrorCode::kNone, "ended_in_time");
     TransactionPlan fence = plan_fence(*entry, context);
     const Label why = early ? "transaction.aborted_by_command"_label : "transaction.timed_out"_label;
-    if (fence.next) process_.trace(why, process_.traced(id), entry->now.producer.epoch);
+    if (!fence.next) return fence;
+    process_.trace(why, hash_text(id), entry->now.producer.epoch);
+    using Cause = events::ProducerFence::Cause;
+    observe(process_,
+            events::ProducerFence{early ? Cause::command : Cause::timeout, id, entry->now.producer.epoch});
     return fence;
   };
   const TransactionPlan plan = co_await run(call, planner);

@@ -1,6 +1,6 @@
 // Namespaces: which there are, what is in them, who may do what there.
+#include "sim/controller/events.h"
 #include "sim/controller/names.h"
-#include "sim/faults/observer.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
@@ -125,7 +125,7 @@ Task<http::Response> delete_namespace(Admin& admin, const Call& call) {
           !controller::is_internal_topic(topic.name))
         topics.topics.emplace_back().topic_id = topic.topic_id;
     });
-    observe_deletion(admin.process().kernel(), topics);
+    observe(admin.process().kernel(), events::TopicDeletion{topics});
     const auto deleted = co_await admin.change(topics);
     if (!deleted) co_return no_controller();
   }

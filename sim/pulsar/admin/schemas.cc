@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/faults/observer.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/schemas/key_value.h"
 #include "sim/pulsar/schemas/store.h"
 #include "sim/pulsar/schemas/types.h"
+#include "sim/registry/events.h"
 
 namespace wt::pulsar {
 namespace {
@@ -143,14 +143,14 @@ Task<http::Response> find_schema_version(Admin& admin, const Call& call) {
 Task<http::Response> delete_schemas(Admin& admin, const Call& call) {
   if (std::optional<http::Response> refusal = refuse_change(admin, call)) co_return std::move(*refusal);
   const auto deletion = call.flag("force") ? SchemaStore::Deletion::forced : SchemaStore::Deletion::ordinary;
-  const Kernel& kernel = admin.process().kernel();
+  Kernel& kernel = admin.process().kernel();
   const std::string owner = owner_of(admin, call);
   if (call.flag("force")) observe(kernel, {Intervention::Kind::change_schemas, owner});
-  const std::size_t observed =
-      kernel.observer() == nullptr ? 0 : kernel.observer()->on_schema_deletion(owner);
+  const std::uint64_t observed = kernel.observers().new_call();
+  observe(kernel, events::SchemaDeletion{observed, owner});
   const StatusOr<std::int64_t> number = co_await admin.schemas().remove(owner, deletion);
   http::Response response = number.ok() ? version_reply(*number) : schema_error(number.status());
-  if (Observer* const observer = kernel.observer()) observer->on_response(observed, response);
+  observe(kernel, events::SchemaResponse{observed, response});
   co_return response;
 }
 

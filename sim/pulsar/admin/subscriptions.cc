@@ -107,6 +107,7 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
   }
   trace_subscription(admin.process(), topic->shared_partition()->identity(), name);
   admin.process().trace("pulsar.subscription.seeks"_label, mark);
+  observe(admin.process(), events::SubscriptionSeek{*topic->shared_partition(), name, mark});
   broker::observe_move(*topic->shared_partition(), name);
   const SubscriptionPtr subscription = topic->create_durable(name, mark, properties);
   const bool durable = co_await topic->hold(subscription);

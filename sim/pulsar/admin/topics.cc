@@ -1,6 +1,6 @@
 // Topics: made, grown, deleted, described, closed and opened again.
+#include "sim/controller/events.h"
 #include "sim/controller/names.h"
-#include "sim/faults/observer.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/kernel/leniency.h"
@@ -235,7 +235,7 @@ Task<http::Response> create_missed_partitions(Admin& admin, const Call& call) {
 Task<http::Response> erase(Admin& admin, const Uuid& topic_id) {
   controller::DeleteTopics request;
   request.topics.emplace_back().topic_id = topic_id;
-  observe_deletion(admin.process().kernel(), request);
+  observe(admin.process().kernel(), events::TopicDeletion{request});
   const auto answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
   const controller::Error& error = answer->results.front().error;

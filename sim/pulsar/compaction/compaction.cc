@@ -7,8 +7,10 @@
 #include "sim/faults/points.h"
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_entry.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/leniency.h"
 #include "sim/pulsar/compaction/survivors.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/topic.h"
 #include "sim/stream/keys.h"
@@ -165,7 +167,8 @@ Task<bool> Compaction::compact(TopicPtr topic) {
     co_return false;
   }
   broker::observe_in(*topic->shared_partition(), Intervention::Kind::copy_replaced);
-  process_.trace("pulsar.compacted"_label, process_.traced(topic->name()), end.ordinal, parts.size());
+  process_.trace("pulsar.compacted"_label, hash_text(topic->name()), end.ordinal, parts.size());
+  observe(process_, events::PulsarCompaction{process_.id(), topic->name(), end.ordinal});
   const FaultSite activated = site("pulsar.compaction.activated"_point, *topic);
   co_await rules_.at(process_, activated);
   co_await erase_before(topic, name);
@@ -274,7 +277,9 @@ Task<Compaction::CopyPtr> Compaction::copy() {
     } else if (active() == name) {
       // Either a later owner has erased the copy, or it is damaged. The log is no substitute, because keys
       // that it no longer has would be missing without a word.
-      process_.trace("pulsar.compacted.unreadable"_label, process_.traced(topic->name()), name.horizon);
+      process_.trace("pulsar.compacted.unreadable"_label, hash_text(topic->name()), name.horizon);
+      observe(process_, events::PulsarCompaction{
+                            .server = process_.id(), .topic = topic->name(), .is_unreadable = true});
       co_await topic->check_ownership();
       co_await process_.back_off(kSecond_ns);
     }

@@ -5,11 +5,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "sim/faults/observer.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/probe.h"
 #include "sim/kernel/refusals.h"
-#include "sim/pulsar/handlers/command_watcher.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -106,8 +105,7 @@ Task<bool> Connection::next_frame(FrameBuffer& frames) {
 }
 
 bool Connection::handle(const Frame& frame) {
-  if (Observer* const observer = process_.kernel().observer())
-    observer->on_pulsar_request(stream_.id(), frame);
+  observe(process_.kernel(), events::PulsarRequest{stream_.id(), frame});
   if ((this->*find_handler(frame.type))(frame)) return true;
   // The diagnosis has named the fencing itself.
   if (static_cast<CommandType>(frame.type) == CommandType::send) {
@@ -137,12 +135,13 @@ Task<bool> Connection::take(Slice bytes) {
     co_return refuse_frame("pulsar.refused.unconnected"_label, frame->type,
                            "it sent a Pulsar command before CONNECT");
   if (CommandOutcomes::is_remembered(type)) outcomes_.expect(subject_of(fields_of(*frame)));
-  if (CommandWatcher* const watcher = server_.watcher())
-    watcher->on_command(subject_of(fields_of(*frame)), *frame);
+  const Observers& observers = process_.kernel().observers();
+  if (observers.want<events::PulsarArrival>())
+    observers.report(events::PulsarArrival{subject_of(fields_of(*frame)), *frame});
   const bool is_frequent = type == CommandType::send || type == CommandType::ack || type == CommandType::flow;
-  if (Observer* const observer = process_.kernel().observer();
-      observer != nullptr && !is_frequent && server_.broker().streams().is_external(stream_.id()))
-    observer->on_pulsar_command(subject_of(fields_of(*frame)), *frame);
+  if (!is_frequent && observers.want<events::PulsarSetup>() &&
+      server_.broker().streams().is_external(stream_.id()))
+    observers.report(events::PulsarSetup{subject_of(fields_of(*frame)), *frame});
   if (needs_rules()) {
     const bool go_on = co_await take_with_rules(*frame);
     if (!go_on) co_return false;
@@ -210,16 +209,14 @@ void Connection::detach_clients() {
 // --- bytes out ---
 
 void Connection::send(SliceList frames) {
-  if (Observer* const observer = process_.kernel().observer(); observer != nullptr && !frames.empty())
-    observer->on_pulsar_result(stream_.id(), frames.front());
+  if (!frames.empty()) observe(process_.kernel(), events::PulsarResult{stream_.id(), frames.front()});
   if (ended_) return;
   if (response_faults_ != nullptr) return response_faults_->send(std::move(frames));
   write(std::move(frames));
 }
 
 void Connection::write(SliceList frame) {
-  if (CommandWatcher* const watcher = server_.watcher(); watcher != nullptr && process_.alive())
-    watcher->on_sent(server_.broker().id(), stream_.id(), frame);
+  observe(process_, events::PulsarResponse{server_.broker().id(), stream_.id(), frame});
   if (const std::optional<Frame> response = CommandOutcomes::response_in(frame))
     outcomes_.trace(process_, *response, subject_of(fields_of(*response)));
   stream_.write(std::move(frame));

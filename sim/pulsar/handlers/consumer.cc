@@ -3,6 +3,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/formats/schema/protobuf.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/leniency.h"
 #include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/compaction/compaction.h"
@@ -54,6 +55,8 @@ void Connection::drop_consumer(std::uint64_t id) {
   if (leaving.subscription == nullptr) return;
   trace_subscription(process_, leaving.topic->shared_partition()->identity(), leaving.subscription->name());
   process_.trace("pulsar.consumer.leaves"_label, leaving.consumer->candidate.key);
+  observe(process_, events::ConsumerDeparture{*leaving.topic->shared_partition(),
+                                              leaving.subscription->name(), leaving.consumer->candidate.key});
   leaving.subscription->detach(*leaving.consumer);
   leaving.topic->forget_unused(leaving.subscription);
 }
@@ -160,6 +163,8 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
       trace_subscription(process_, topic->shared_partition()->identity(), command->subscription);
       process_.trace("pulsar.subscription.begins"_label, start,
                      topic->start_ordinal(InitialPosition::earliest));
+      observe(process_, events::SubscriptionStart{*topic->shared_partition(), command->subscription, start,
+                                                  topic->start_ordinal(InitialPosition::earliest)});
     }
     if (subscription == nullptr && command->durable)
       subscription = topic->create_durable(command->subscription, start, command->subscription_properties);
@@ -198,8 +203,10 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   if (type == SchemaType::avro || type == SchemaType::json || type == SchemaType::protobuf ||
       type == SchemaType::protobuf_native) {
     trace_subscription(process_, topic->shared_partition()->identity(), command->subscription);
-    const TraceValue name = process_.traced(consumer->candidate.name);
-    process_.trace("pulsar.consumer.schema"_label, name, process_.traced(schema_type_name(type)));
+    const TraceValue name = hash_text(consumer->candidate.name);
+    process_.trace("pulsar.consumer.schema"_label, name, hash_text(schema_type_name(type)));
+    observe(process_, events::ConsumerSchema{*topic->shared_partition(), command->subscription,
+                                             consumer->candidate.name, schema_type_name(type)});
   }
   Receiver& attached = receivers_[command->consumer_id];
   attached.topic = topic;
@@ -334,6 +341,7 @@ Task<void> Connection::unsubscribe([[maybe_unused]] std::shared_ptr<Connection> 
   if (removed) {
     trace_subscription(process_, topic->shared_partition()->identity(), subscription->name());
     process_.trace("pulsar.subscription.unsubscribed"_label, backlog);
+    observe(process_, events::Unsubscription{*topic->shared_partition(), subscription->name(), backlog});
   }
   answer_written(command->request_id, removed);
   if (removed || receivers_.contains(command->consumer_id)) co_return;

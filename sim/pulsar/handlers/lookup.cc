@@ -2,8 +2,10 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/formats/schema/protobuf.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/leniency.h"
 #include "sim/pulsar/border/pulsar_clients.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -186,9 +188,11 @@ bool Connection::on_get_topics(const Frame& frame) {
     }
     std::sort(response.topics.begin(), response.topics.end());  // sort-ok: names are unique
   }
-  const TraceValue traced_namespace = process_.traced(command->namespace_name);
-  const TraceValue traced_pattern = process_.traced(pattern ? *command->topics_pattern : "");
+  const TraceValue traced_namespace = hash_text(command->namespace_name);
+  const TraceValue traced_pattern = hash_text(pattern ? *command->topics_pattern : "");
   process_.trace("pulsar.topics.listed"_label, traced_namespace, traced_pattern, response.topics.size());
+  observe(process_, events::TopicListing{command->namespace_name, pattern ? *command->topics_pattern : "",
+                                         response.topics.size()});
   response.topics_hash = topics_hash(response.topics);
   response.changed = command->topics_hash != response.topics_hash;
   if (!response.changed) response.topics.clear();

@@ -6,6 +6,7 @@
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/leniency.h"
 #include "sim/pulsar/border/pulsar_clients.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/transactions/transactions.h"
 
@@ -151,6 +152,7 @@ std::optional<Refusal> Connection::judge_format(const Topic& topic) {
   if (partition.settings().entry_format != formats::EntryFormat::kKafka) return std::nullopt;
   process_.trace("pulsar.producer.kafka_format"_label, partition.identity().index, stream_.id(),
                  hash_text(partition.identity().topic));
+  observe(process_, events::FormatConflict{events::FormatConflict::Kind::kafka_format, partition});
   if (!server_.options().strict_entry_format) return std::nullopt;
   return Refusal{ServerError::not_allowed,
                  "Topic " + topic.name() + " has the format kafka: only Kafka clients write to it"};
@@ -239,6 +241,9 @@ bool Connection::on_send(const Frame& frame) {
     const broker::PartitionIdentity& identity = publisher.topic->shared_partition()->identity();
     process_.trace(is_chunk ? "pulsar.entry.chunked"_label : "pulsar.entry.unconvertible"_label,
                    identity.index, stream_.id(), hash_text(identity.topic));
+    using Conflict = events::FormatConflict::Kind;
+    observe(process_, events::FormatConflict{is_chunk ? Conflict::chunked : Conflict::undecodable,
+                                             *publisher.topic->shared_partition()});
   }
   check_acls(server_.topics(), role_, controller::AclOperation::write, *publisher.topic);
   check_topic_configs(server_.broker(), *publisher.topic->shared_partition(), entry);

@@ -9,15 +9,13 @@
 
 namespace wt::pulsar {
 
-class CommandWatcher;
 class SchemaStore;
 
 struct ServerOptions {
   std::string server_version = "4.2.4";
   std::int32_t max_message_bytes = 5 * 1024 * 1024;
   std::size_t max_connections = 10'000;
-  CommandWatcher* const* watcher = nullptr;  // the place where the cluster keeps its watcher
-  std::size_t max_producers = 10'000;        // of one connection, and as many consumers
+  std::size_t max_producers = 10'000;  // of one connection, and as many consumers
   DurationNs keep_alive_ns = 30 * kSecond_ns;
   bool strict_entry_format = false;  // producers are refused where a topic has Kafka's format
 };
@@ -41,9 +39,6 @@ class PulsarServer final : public ProcessPart, public Acceptor {
   TopicWatches& watches() noexcept { return watches_; }
   broker::Broker& broker() noexcept { return topics_.broker(); }
   const ServerOptions& options() const noexcept { return options_; }
-  CommandWatcher* watcher() const noexcept {
-    return options_.watcher == nullptr ? nullptr : *options_.watcher;
-  }
 
   // Unique in the cluster and for good: the broker's registration is part of it.
   std::string new_name();

@@ -210,6 +210,8 @@ Task<void> Topic::keep_quotas() {
     trace_subscription(process_, partition_->identity(), name);
     process_.trace("pulsar.subscription.evicted"_label, backlog - subscription->backlog(),
                    too_large ? limits_.size.limit : -1, limits_.age.limit);
+    observe(process_, events::BacklogEviction{*partition_, name, backlog - subscription->backlog(),
+                                              too_large ? limits_.size.limit : -1, limits_.age.limit});
   }
 }
 

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "sim/broker/interventions.h"
+#include "sim/controller/events.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/formats/json/json_reader.h"
@@ -184,7 +185,7 @@ Task<void> Topics::mark_inactive(const Key& key, bool is_inactive) {
 Task<void> Topics::delete_topic(const Uuid& topic_id) {
   controller::DeleteTopics request;
   request.topics.emplace_back().topic_id = topic_id;
-  observe_deletion(process_.kernel(), request);
+  observe(process_.kernel(), events::TopicDeletion{request});
   [[maybe_unused]] const auto deleted = co_await broker_.follower().ask(request, kMinute_ns);
 }
 

@@ -6,6 +6,7 @@
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
 #include "sim/formats/records/batch_builder.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/topics/topic_name.h"
 #include "sim/pulsar/transactions/invariants.h"
 
@@ -218,9 +219,15 @@ void Coordinator::take_over(std::uint64_t sequence, Transaction read) {
     deadlines_.erase({entry->now.deadline_ms(), sequence});
   }
   if (!ready()) return;
-  if (is_new || !is_open) process_.trace("pulsar.txn.state"_label, number_, sequence, entry->now.status);
+  if (is_new || !is_open) report_status(sequence, entry->now.status);
   if (is_open) return arm();
   begin_ending(entry);
+}
+
+void Coordinator::report_status(std::uint64_t sequence, TxnStatus status) {
+  process_.trace("pulsar.txn.state"_label, number_, sequence, status);
+  observe(process_, events::PulsarTransactionChange{
+                        events::PulsarTransactionChange::Kind::new_status, {number_, sequence}, status});
 }
 
 void Coordinator::finish(std::uint64_t sequence) {
@@ -230,7 +237,7 @@ void Coordinator::finish(std::uint64_t sequence) {
   ending_.erase(sequence);
   deadlines_.erase({entry->now.deadline_ms(), sequence});
   entry->now.status = entry->now.status == TxnStatus::committing ? TxnStatus::committed : TxnStatus::aborted;
-  if (ready()) process_.trace("pulsar.txn.state"_label, number_, sequence, entry->now.status);
+  if (ready()) report_status(sequence, entry->now.status);
   entry->completed.notify_all();
   if (recent_.size() == kMostRecent) recent_.pop_front();
   recent_.push_back(entry);
@@ -263,6 +270,8 @@ void Coordinator::deadline_event(void* coordinator, std::uint64_t) {
     if (deadline_ms > to_ms(self.process_.now())) break;
     self.deadlines_.erase(self.deadlines_.begin());
     self.process_.trace("pulsar.txn.timed_out"_label, self.number_, sequence);
+    observe(self.process_, events::PulsarTransactionChange{events::PulsarTransactionChange::Kind::timed_out,
+                                                           {self.number_, sequence}});
     self.abort(sequence);
   }
   self.arm();

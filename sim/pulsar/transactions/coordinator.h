@@ -85,6 +85,7 @@ class Coordinator final : public broker::LogFollower, public std::enable_shared_
   Task<bool> append(const Slice& batch);
   Task<void> pass(const FaultPoint& point, std::uint64_t sequence, const Transaction* transaction);
   void take_over(std::uint64_t sequence, Transaction read);
+  void report_status(std::uint64_t sequence, TxnStatus status);
   void finish(std::uint64_t sequence);
   void arm();
   static void deadline_event(void* coordinator, std::uint64_t);

@@ -9,6 +9,7 @@
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/probe.h"
+#include "sim/pulsar/events.h"
 #include "sim/pulsar/transactions/strays.h"
 #include "sim/pulsar/transactions/transactions.h"
 
@@ -73,6 +74,7 @@ Task<EndOnParticipant::Response> Transactions::answer(const EndOnParticipant& re
   for (const TxnId& other : others) {
     if (other.coordinator != request.id.coordinator || other.sequence >= request.complete_before) continue;
     process_.trace("pulsar.txn.stray"_label, other.coordinator, other.sequence);
+    observe(process_, events::PulsarTransactionChange{events::PulsarTransactionChange::Kind::stray, other});
     unended.first = other;
     co_await end_in(*topic, unended, false);
   }
@@ -144,6 +146,7 @@ Task<void> Transactions::abort_if_stray(const Unended& unended) {
   if (topic == nullptr) co_return;
   WT_PROBE(true, "pulsar.transaction.late_work_aborted");
   process_.trace("pulsar.txn.stray"_label, id.coordinator, id.sequence);
+  observe(process_, events::PulsarTransactionChange{events::PulsarTransactionChange::Kind::stray, id});
   co_await end_in(*topic, unended, false);
 }
 

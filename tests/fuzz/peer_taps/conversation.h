@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/process/supervisor/peer_tap.h"
 
 namespace wt::harness::process {

@@ -1,5 +1,3 @@
-#include <map>
-
 #include "sim/kernel/kernel.h"
 #include "tests/catch.h"
 
@@ -13,9 +11,7 @@ void nothing(void*, std::uint64_t) {}
 
 struct Counting final : TraceObserver {
   void on_record(const TraceRecord& record) override { sum += record.a; }
-  void on_text(std::uint64_t hash, std::string_view text) override { texts[hash] = text; }
   std::uint64_t sum = 0;
-  std::map<std::uint64_t, std::string> texts;
 };
 
 }  // namespace
@@ -33,15 +29,6 @@ TEST_CASE("the ring keeps the last records, oldest first, and observers see all"
   CHECK(last[2].a == 6);
   CHECK(counting.sum == 15);
   CHECK(trace.records() == 6);
-}
-
-TEST_CASE("observers learn what the hash of a text stands for") {
-  Trace trace(3);
-  Counting counting;
-  trace.observe(&counting);
-  const std::uint64_t hash = trace.hash_of("group-1");
-  CHECK(hash == hash_text("group-1"));
-  CHECK(counting.texts.at(hash) == "group-1");
 }
 
 TEST_CASE("every field of a record and every event reaches the hash") {

@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <regex>
 
-#include "harness/core/timeline/text.h"
+#include "harness/core/text/text.h"
 #include "harness/search/run_folder.h"
 #include "tests/catch.h"
 #include "wavetank/campaign.h"

@@ -207,7 +207,7 @@ void ClassicGroup::remove_member(const std::string& member_id) {
   pending_sync_.erase(member_id);
   cancel(GroupTimerKind::session, member_id);
   cancel(GroupTimerKind::pending, member_id);
-  trace("group.member.removed"_label, member_id);
+  trace("group.member.removed"_label, GroupChangeKind::left, member_id);
 }
 
 void ClassicGroup::enter(ClassicState state) {
@@ -217,13 +217,13 @@ void ClassicGroup::enter(ClassicState state) {
   state_since_ = host_.now();
   switch (state) {
     case ClassicState::empty:
-      return trace("group.empty"_label);
+      return trace("group.empty"_label, GroupChangeKind::empty);
     case ClassicState::preparing_rebalance:
-      return trace("group.rebalance.preparing"_label);
+      return trace("group.rebalance.preparing"_label, GroupChangeKind::rebalancing);
     case ClassicState::completing_rebalance:
       return trace("group.rebalance.completing"_label);
     case ClassicState::stable:
-      return trace("group.stable"_label);
+      return trace("group.stable"_label, GroupChangeKind::stable);
     case ClassicState::dead:
       return trace("group.dead"_label);
   }
@@ -253,6 +253,10 @@ void ClassicGroup::cancel_all() {
 
 void ClassicGroup::trace(Label label, std::string_view member_id) const {
   host_.trace(label, id_, member_id, generation_);
+}
+
+void ClassicGroup::trace(Label label, GroupChangeKind change, std::string_view member_id) const {
+  host_.trace_change(label, {change, GroupKind::classic, id_, member_id, generation_});
 }
 
 }  // namespace wt::kafka

@@ -162,6 +162,7 @@ class ClassicGroup final : public Group {
   void cancel_all();
   GroupTimer timer(GroupTimerKind kind, const std::string& member_id = {}) const;
   void trace(Label label, std::string_view member_id = {}) const;
+  void trace(Label label, GroupChangeKind change, std::string_view member_id = {}) const;
 
   GroupHost& host_;
   std::string id_;

@@ -152,7 +152,7 @@ void ClassicGroup::add_member(Ticket ticket, const Caller& caller, const JoinGro
   if (member.instance_id) static_members_[*member.instance_id] = id;
   listed_.put(id);
   const ClassicMember& added = members_.put(std::move(member));
-  trace("group.member.added"_label, id);
+  trace("group.member.added"_label, GroupChangeKind::joined, id);
   // It cannot heartbeat while its JoinGroup waits, and nobody would notice that it has gone.
   set_session(added, host_.settings(id_).new_member_join_timeout_ms);
   rebalance_or_complete(outcome);
@@ -206,7 +206,7 @@ ClassicMember& ClassicGroup::replace_static(const std::string& old_id, std::stri
   cancel(GroupTimerKind::session, old_id);
   if (leader_ == old_id) leader_ = new_id;
   static_members_[*member->instance_id] = new_id;
-  trace("group.member.replaced"_label, new_id);
+  trace("group.member.replaced"_label, GroupChangeKind::replaced, new_id);
   listed_.erase(old_id);
   listed_.put(new_id);
   member->id = std::move(new_id);

@@ -117,7 +117,7 @@ void ClassicGroup::expire_session(const std::string& member_id, Outcome& outcome
   }
   ClassicMember* member = members_.find(member_id);
   if (member == nullptr || member->is_excused()) return;
-  trace("group.member.expired"_label, member_id);
+  trace("group.member.expired"_label, GroupChangeKind::timed_out, member_id);
   // A new member that still waits may retry.
   answer_join(*member, refuse_join(ErrorCode::kUnknownMemberId, {}), outcome);
   remove_member(member_id);
@@ -134,7 +134,7 @@ void ClassicGroup::expire_sync(Outcome& outcome) {
   const auto late = std::move(pending_sync_);
   pending_sync_.clear();
   for (const std::string& id : late) {
-    trace("group.member.late"_label, id);
+    trace("group.member.late"_label, GroupChangeKind::timed_out, id);
     remove_member(id);
   }
   prepare_rebalance(outcome);

@@ -43,7 +43,8 @@ void ConsumerGroup::fence(const MemberList& members, Outcome& outcome) {
 
 void ConsumerGroup::expel(const std::string& member_id, Outcome& outcome) {
   const ConsumerMember& member = members_.at(member_id);
-  host_.trace("group.consumer.fenced"_label, id_, member_id, member.epoch);
+  host_.trace_change("group.consumer.fenced"_label,
+                     {GroupChangeKind::timed_out, GroupKind::consumer, id_, member_id, member.epoch});
   fence({&member}, outcome);
 }
 

@@ -203,7 +203,8 @@ MaybeRefused ConsumerGroup::leaving_heartbeat(const ConsumerGroupHeartbeatReques
   response.member_id = request.member_id;
   response.member_epoch = request.member_epoch;
   if (!request.instance_id || request.member_epoch == kLeaveEpoch) {
-    host_.trace("group.consumer.left"_label, id_, found.member_id, found.epoch);
+    host_.trace_change("group.consumer.left"_label,
+                       {GroupChangeKind::left, GroupKind::consumer, id_, found.member_id, found.epoch});
     fence({&members_.at(found.member_id)}, outcome);
     return std::nullopt;
   }

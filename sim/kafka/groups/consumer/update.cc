@@ -148,7 +148,8 @@ void ConsumerGroup::update_epoch(Update& update, bool bump) {
 void ConsumerGroup::write_epoch(std::int32_t epoch, std::int64_t hash, std::vector<GroupRecord>& records) {
   check_group_epoch(id_, epoch_, epoch);
   records.push_back(group_epoch_record(id_, epoch, hash));
-  host_.trace("group.consumer.epoch"_label, id_, {}, epoch);
+  host_.trace_change("group.consumer.epoch"_label,
+                     {GroupChangeKind::new_epoch, GroupKind::consumer, id_, {}, epoch});
 }
 
 void ConsumerGroup::write_regex(const std::string& regex, const ResolvedRegex* resolved,
@@ -247,7 +248,8 @@ MaybeRefused ConsumerGroup::reconcile_member(Update& update, const OwnedTopics& 
   update.after = *std::move(next);
   const ConsumerMember& member = update.after;
   update.records.push_back(current_assignment_record(id_, member));
-  host_.trace("group.consumer.member"_label, id_, member.member_id, member.epoch);
+  host_.trace_change("group.consumer.member"_label,
+                     {GroupChangeKind::reconciled, GroupKind::consumer, id_, member.member_id, member.epoch});
   time_revocation(member.member_id, member.membership());
   return std::nullopt;
 }

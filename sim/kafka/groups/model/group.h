@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "sim/controller/image.h"
+#include "sim/kafka/events.h"
 #include "sim/kafka/groups/model/record.h"
 #include "sim/kafka/wire/error_code.h"
 #include "sim/kernel/event_queue.h"
@@ -22,6 +23,8 @@
 #include "sim/kernel/time.h"
 
 namespace wt::kafka {
+
+using GroupChangeKind = events::GroupChange::Kind;
 
 // Names a request that waits for its answer; unique in a shard.
 using Ticket = std::uint64_t;
@@ -173,6 +176,13 @@ class GroupHost {
                          std::uint64_t park_tag = 0) = 0;
   virtual void cancel_timer(const GroupTimer& timer) = 0;
   virtual void trace(Label label, std::string_view group, std::string_view member, std::int64_t number) = 0;
+  virtual void report(const events::GroupChange& /*change*/) {}
+  virtual void report_reason(std::string_view /*group*/, ErrorCode /*code*/, std::string_view /*reason*/) {}
+
+  void trace_change(Label label, const events::GroupChange& change) {
+    trace(label, change.group, change.member, change.epoch);
+    report(change);
+  }
 };
 
 class Group {

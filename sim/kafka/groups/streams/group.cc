@@ -43,7 +43,9 @@ void StreamsGroup::replay(const GroupRecord& record) {
     replay_topology(value ? value.get<StreamsTopology>() : nullptr);
   } else if (value && record.key.get<StreamsGroupMetadataKey>() != nullptr) {
     metadata_ = *value.get<StreamsGroupMetadataValue>();
-    if (!members_.empty()) host_.trace("group.streams.epoch"_label, id_, {}, metadata_.epoch);
+    if (!members_.empty())
+      host_.trace_change("group.streams.epoch"_label,
+                         {GroupChangeKind::new_epoch, GroupKind::streams, id_, {}, metadata_.epoch});
   } else if (value) {
     assignment_ = *value.get<StreamsGroupTargetAssignmentMetadataValue>();
   }
@@ -53,7 +55,9 @@ void StreamsGroup::replay_member(const std::string& member_id, const StreamsGrou
   if (value != nullptr) {
     const bool is_new = !members_.contains(member_id);
     members_[member_id].metadata = *value;
-    if (is_new) host_.trace("group.streams.joined"_label, id_, member_id, metadata_.epoch);
+    if (is_new)
+      host_.trace_change("group.streams.joined"_label,
+                         {GroupChangeKind::joined, GroupKind::streams, id_, member_id, metadata_.epoch});
     return;
   }
   members_.erase(member_id);
@@ -143,7 +147,8 @@ const std::string* StreamsGroup::instance_owner(const std::string& instance_id) 
 }
 
 void StreamsGroup::expel(const std::string& member_id, Outcome& outcome) {
-  host_.trace("group.streams.fenced"_label, id_, member_id, members_.at(member_id).current.epoch);
+  host_.trace_change("group.streams.fenced"_label, {GroupChangeKind::timed_out, GroupKind::streams, id_,
+                                                    member_id, members_.at(member_id).current.epoch});
   remove_member(member_id, outcome.records);
 }
 

@@ -107,7 +107,9 @@ class StreamsGroup::Heartbeat {
     if (!group_.members_.empty()) note_shutdown();
     if (Error error = identify(); !error.ok()) return error;
     result.response.member_epoch = request_.member_epoch;
-    group_.host_.trace("group.streams.left"_label, group_.id_, request_.member_id, before_.current.epoch);
+    group_.host_.trace_change(
+        "group.streams.left"_label,
+        {GroupChangeKind::left, GroupKind::streams, group_.id_, request_.member_id, before_.current.epoch});
     if (request_.member_epoch != kStaticLeaveEpoch) {
       group_.remove_member(request_.member_id, records);
       return {};

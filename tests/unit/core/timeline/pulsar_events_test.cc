@@ -69,7 +69,7 @@ TEST_CASE("a producer that a backlog quota keeps away is told the backlog, its o
           .status == 204);
   sim.run(3 * kSecond_ns);
   REQUIRE_FALSE(sim.produce_to(client, "t", 2));
-  CHECK_THAT(harness::diagnosis_text(timeline.diagnose(harness::kAtTheEnd)),
+  CHECK_THAT(diagnosis_text(timeline.diagnose(harness::diagnosis::kAtTheEnd)),
              Contains(by_size ? ": the subscription mail has a backlog of 10"
                               : ": the subscription mail has a backlog that is older") &&
                  Contains(by_size ? "the backlog quota is 500 bytes." : "the backlog quota of 1 s."));
@@ -85,11 +85,11 @@ TEST_CASE("a pattern that matches nothing is named until its client subscribes")
   if (GENERATE(false, true)) list.topics_pattern = "persistent://public/default/logs.*";
   sim.say(client, list);
   REQUIRE(sim.hear<pulsar::CommandGetTopicsOfNamespaceResponse>(client));
-  CHECK_THAT(harness::diagnosis_text(timeline.diagnose(harness::kAtTheEnd)),
+  CHECK_THAT(diagnosis_text(timeline.diagnose(harness::diagnosis::kAtTheEnd)),
              Contains(list.topics_pattern ? "its pattern persistent://public/default/logs.* matched no topic"
                                           : "listed the 1 topic of the namespace public/default"));
   REQUIRE(sim.subscribe(client, sim.subscription("t", "s")));
-  CHECK(harness::diagnosis_text(timeline.diagnose(harness::kAtTheEnd)).empty());
+  CHECK(diagnosis_text(timeline.diagnose(harness::diagnosis::kAtTheEnd)).empty());
 }
 
 TEST_CASE("a subscription that came too late for a non-persistent topic is named until a message follows") {
@@ -104,15 +104,15 @@ TEST_CASE("a subscription that came too late for a non-persistent topic is named
   sim.say(client, producer);
   REQUIRE(sim.hear<pulsar::CommandProducerSuccess>(client));
   REQUIRE(sim.publish(client, "early", 0));
-  CHECK(harness::diagnosis_text(timeline.diagnose(harness::kAtTheEnd)).empty());
+  CHECK(diagnosis_text(timeline.diagnose(harness::diagnosis::kAtTheEnd)).empty());
   pulsar::CommandSubscribe subscribe = sim.subscription("news", "s");
   subscribe.topic = producer.topic;
   REQUIRE(sim.subscribe(client, subscribe));
-  CHECK_THAT(harness::diagnosis_text(timeline.diagnose(harness::kAtTheEnd)),
+  CHECK_THAT(diagnosis_text(timeline.diagnose(harness::diagnosis::kAtTheEnd)),
              Contains("The subscription s has received nothing") &&
                  Contains("news keeps no messages, and dropped 1 earlier entry."));
   REQUIRE(sim.publish(client, "late", 1));
-  CHECK(harness::diagnosis_text(timeline.diagnose(harness::kAtTheEnd)).empty());
+  CHECK(diagnosis_text(timeline.diagnose(harness::diagnosis::kAtTheEnd)).empty());
 }
 
 }  // namespace pulsar_events_test

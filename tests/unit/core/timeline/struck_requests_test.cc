@@ -1,5 +1,5 @@
 // A request that a rule has struck is in the timeline, however routine it is.
-#include "tests/unit/core/timeline/rig.h"
+#include "tests/unit/core/diagnosis/rig.h"
 
 namespace wt::harness::diagnosis_test {
 

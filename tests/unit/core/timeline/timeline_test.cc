@@ -1,8 +1,8 @@
 // What the timeline says about commands, rules, groups and schemas, and how it shows users' text.
 #include "harness/core/timeline/timeline.h"
 
+#include "harness/core/text/text.h"
 #include "harness/core/timeline/command_phrases.h"
-#include "harness/core/timeline/text.h"
 #include "harness/replay/scenario/play.h"
 #include "tests/catch.h"
 

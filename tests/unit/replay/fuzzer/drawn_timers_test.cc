@@ -7,7 +7,8 @@
 
 #include "harness/core/journal/json_access.h"
 #include "harness/replay/fuzzer/campaign.h"
-#include "sim/faults/observation.h"
+#include "sim/kafka/events.h"
+#include "sim/pulsar/events.h"
 #include "tests/catch.h"
 
 namespace wt::harness::fuzzer::drawn_timers_test {
@@ -15,24 +16,23 @@ namespace {
 
 // Collects the configs whose timers have deleted something.
 struct FiredTimers final : Observer, TraceObserver {
-  void on_offset_expiry(std::string_view, std::string_view, std::int32_t, std::int64_t) override {
-    configs.insert("offsets.retention.minutes");
-  }
-  void on_cursor_move(const broker::Partition&, const pulsar::Subscription&,
-                      const CursorMove& move) override {
-    if (move.cause == CursorMove::Cause::time_to_live && move.to > 0)
+  void on_offset_expiry(const events::OffsetExpiry&) override { configs.insert("offsets.retention.minutes"); }
+  void on_cursor_move(const events::CursorMove& move) override {
+    if (move.cause == events::CursorMove::Cause::time_to_live && move.to > 0)
       configs.insert("ttlDurationDefaultInSeconds");
-    if (move.cause == CursorMove::Cause::inactivity) configs.insert("subscriptionExpirationTimeMinutes");
+    if (move.cause == events::CursorMove::Cause::inactivity)
+      configs.insert("subscriptionExpirationTimeMinutes");
   }
-  void on_append(const broker::Partition& leader, const formats::Entry& entry,
-                 const broker::AdmissionOptions&) override {
-    if (entry.header.producer_id < 0 || entry.header.kind != formats::PayloadKind::kKafkaBatch) return;
+  void on_append(const events::Append& event) override {
+    const broker::Partition& leader = event.leader;
+    if (event.entry.header.producer_id < 0 || event.entry.header.kind != formats::PayloadKind::kKafkaBatch)
+      return;
     auto& known = producers[{leader.identity().topic_id, leader.identity().index}];
     for (const auto& [id, time_ns] : known) {
       if (leader.kernel().now() - time_ns > 30 * kSecond_ns && leader.producers().find(id) == nullptr)
         configs.insert("producer.id.expiration.check.interval.ms");
     }
-    known[entry.header.producer_id] = leader.kernel().now();
+    known[event.entry.header.producer_id] = leader.kernel().now();
   }
   void on_record(const TraceRecord& record) override {
     constexpr std::uint64_t kEvicted = hash_text("pulsar.subscription.evicted");
@@ -49,7 +49,7 @@ std::set<std::string> timers_fired_in(const scenario::Scenario& plan) {
   clients::History history;
   FiredTimers fired;
   scenario::SimulatedStage stage(scenario::simulated_options(plan), history);
-  const Observation observation(stage.cluster().kernel(), fired);
+  const Observation observation(stage.cluster().kernel().observers(), fired);
   stage.cluster().kernel().trace().observe(&fired);
   CHECK(scenario::play(plan, stage, history, scenario::Story::left_out).check.empty());
   stage.cluster().kernel().trace().unobserve(&fired);

@@ -1,0 +1,35 @@
+// The stalls and losses of client libraries that no application can avoid. The search and the diagnosis each
+// look for their traces, and name them with these words. docs/reference/client-defects.md describes them.
+#pragma once
+
+#include <string_view>
+
+namespace wt::harness::diagnosis {
+
+// These take the name that a client gives in ApiVersions or in Pulsar's CONNECT.
+constexpr bool is_librdkafka(std::string_view software) {
+  return software.find("rdkafka") != std::string_view::npos || software.starts_with("confluent-kafka");
+}
+constexpr bool is_pulsar_cpp(std::string_view software) {
+  return software.starts_with("Pulsar-CPP");
+}
+
+namespace client_defect {
+
+inline constexpr const char* kNeverFetches =
+    "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
+inline constexpr const char* kCommitHangs =
+    "librdkafka's synchronous commit sometimes does not return after it has lost its coordinator";
+inline constexpr const char* kSendOffsetsHangs =
+    "librdkafka's send_offsets_to_transaction sometimes does not return after the group's coordinator "
+    "crashed";
+inline constexpr const char* kWrongLowWatermark =
+    "librdkafka reports the high watermark as the low one if the first of its two ListOffsets requests fails";
+inline constexpr const char* kLosesFirstBatch =
+    "Kafka accepts a producer's second batch although it has rejected the first (KAFKA-15591), and "
+    "librdkafka then reports both as written";
+inline constexpr const char* kSubscribesOnce =
+    "Pulsar's C++ client does not repeat its first SUBSCRIBE after a retriable error";
+
+}  // namespace client_defect
+}  // namespace wt::harness::diagnosis

@@ -1,0 +1,54 @@
+// The diagnosis: a few plain sentences on what is wrong with a cluster. It observes the run, and leaves no
+// mark in it. README.md explains its parts.
+#pragma once
+
+#include <deque>
+#include <vector>
+
+#include "harness/core/diagnosis/forgotten_batches.h"
+#include "harness/core/diagnosis/history_keeper.h"
+#include "harness/core/diagnosis/readers.h"
+#include "harness/core/diagnosis/refusals.h"
+#include "harness/core/diagnosis/resends.h"
+#include "harness/core/diagnosis/restored_tails.h"
+#include "harness/core/diagnosis/retries.h"
+#include "harness/core/diagnosis/subscribers.h"
+
+namespace wt::harness::diagnosis {
+
+class Diagnosis {
+ public:
+  // The cluster must outlive it.
+  explicit Diagnosis(cluster::Cluster& cluster);
+
+  // Returns what is wrong now, and what has gone wrong since the last forget(), in no order.
+  std::vector<Trouble> examine(const Patience& patience);
+  void forget();
+  // A wait for the state that this query returns has timed out, so that state is explained too.
+  void note_failed_wait(const cluster::json::object& query);
+  // A consumer that never joins is named only where the timeline can show its requests.
+  void follow_newcomers() noexcept { keeper_.follow_newcomers(); }
+
+ private:
+  class Examination;
+
+  void examine_clients(const Patience& patience, Findings& found);
+
+  cluster::Cluster& cluster_;
+  TroubleHistory history_;
+  HistoryKeeper keeper_{cluster_, history_};
+  Refusals refusals_{cluster_, history_};
+  DefectTraces defects_{cluster_, history_};
+  WriteNotes writes_{cluster_};
+  Retries retries_{cluster_, history_, writes_};
+  Resends resends_{cluster_, history_, writes_};
+  RestoredTails restored_tails_{writes_};
+  ForgottenBatches forgotten_batches_{writes_};
+  GroupFlows group_flows_{cluster_, history_};
+  SubscriptionFlows subscription_flows_{cluster_, history_};
+  Readers readers_{cluster_, history_, group_flows_, defects_};
+  Subscribers subscribers_{cluster_, history_, subscription_flows_};
+  std::deque<Observation> observations_;
+};
+
+}  // namespace wt::harness::diagnosis

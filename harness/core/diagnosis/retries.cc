@@ -1,0 +1,291 @@
+#include "harness/core/diagnosis/retries.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "harness/core/diagnosis/request_topics.h"
+#include "harness/core/text/text.h"
+#include "sim/formats/crc32c.h"
+#include "sim/formats/records/record.h"
+#include "sim/kafka/server/context.h"
+#include "sim/kafka/wire/messages/produce.h"
+#include "sim/kernel/refusals.h"
+
+namespace wt::harness::diagnosis {
+
+std::uint64_t Retries::Send::first_record() {
+  constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
+  if (content) return *content;
+  content = header.crc;
+  const auto records = formats::BatchRecords::open(batch, header, kMostContent_bytes);
+  if (formats::RecordView first;
+      records.ok() && formats::RecordReader(header, records->bytes()).next(first)) {
+    const auto hash_of = [](const auto& bytes) -> std::uint64_t {
+      return bytes ? fold64(bytes->size(), formats::crc32c(*bytes)) : 0;
+    };
+    content = fold64(fold64(hash_of(first.key), hash_of(first.value)), formats::crc32c(first.header_bytes));
+  }
+  batch = {};
+  return *content;
+}
+
+void Retries::on_one_way_write(const events::OneWayWrite& write) {
+  OneWay& range = remembered(one_way_, subject_key(write.topic, write.partition));
+  range = {std::string(write.client), range.end == write.offset ? range.begin : write.offset,
+           write.offset + write.records};
+}
+
+void Retries::on_fault_hit(const events::FaultHit& event) {
+  if (event.fault && event.site.connection != 0) remembered(struck_, event.site.connection) = true;
+}
+
+void Retries::remember(std::uint64_t partition, Send send) {
+  constexpr std::size_t kMostSends = 64;
+  Sends& sends = remembered(sends_, partition);
+  if (sends.size() == kMostSends) {
+    const auto answered = std::ranges::find(sends, Response::sent, &Send::response);
+    sends.erase(answered == sends.end() ? sends.begin() : answered);
+  }
+  // Requests that never get a response must not keep their batches in memory.
+  if (sends.size() > broker::kKeptBatches) sends[sends.size() - broker::kKeptBatches - 1].first_record();
+  sends.push_back(std::move(send));
+}
+
+void Retries::on_kafka_arrival(const events::KafkaArrival& event) {
+  const kafka::RequestContext& request = event.request;
+  const auto* const produce = request.request.body.get<kafka::ProduceRequest>();
+  if (produce == nullptr || produce->acks == 0 || produce->transactional_id) return;
+  for (const auto& topic : produce->topic_data) {
+    const std::string name = topic_name_in(request, topic);
+    for (const auto& part : topic.partition_data) {
+      if (!part.records || part.records->empty()) continue;
+      // Most producers are idempotent, which the first piece shows without a copy.
+      auto header = formats::parse_batch_header(part.records->front().bytes());
+      if (header.ok() && header->has_producer_id()) continue;
+      Slice batch = flatten(*part.records);
+      header = formats::parse_batch_header(batch.bytes());
+      if (!header.ok() || header->has_producer_id()) continue;
+      remember(subject_key(name, part.index),
+               {++last_number_, std::string(request.client_id), request.connection.id,
+                request.request.header.correlation_id, cluster_.kernel().now(), *header, std::move(batch)});
+    }
+  }
+}
+
+void Retries::on_kafka_response(const events::KafkaResponse& event) {
+  const kafka::RequestContext& request = event.request;
+  const auto* const response = sends_.empty() ? nullptr : event.reply.body.get<kafka::ProduceResponse>();
+  if (response == nullptr) return;
+  const auto is_answered = [&request](const Send& one) {
+    return one.connection == request.connection.id && one.response == Response::none &&
+           one.correlation_id == request.request.header.correlation_id;
+  };
+  for (const auto& topic : response->responses) {
+    const std::string name = topic_name_in(request, topic);
+    for (const auto& part : topic.partition_responses) {
+      const auto sends = sends_.find(subject_key(name, part.index));
+      if (sends == sends_.end()) continue;
+      const auto send = std::ranges::find_if(sends->second, is_answered);
+      if (send == sends->second.end()) continue;
+      send->response_ns = cluster_.kernel().now();
+      send->error = part.error_code;
+      send->response = request.connection.client_left ? Response::too_late : Response::sent;
+      if (send->error != kafka::ErrorCode::kNone) send->response = Response::error;
+      const bool is_received = send->response == Response::sent;
+      const bool may_be_lost = history_.links_hold_back || struck_.contains(send->connection);
+      if (send->retry.offset >= 0 && send->response != Response::error) notes_.mark_answered(send->number);
+      // What looked like its retry was another producer's equal record.
+      if (is_received && send->retry.offset >= 0 && !(send->has_exact_retry && may_be_lost))
+        notes_.withdraw(send->number);
+      if (send->retry.offset >= 0 || (is_received && !may_be_lost)) {
+        sends->second.erase(send);
+        if (sends->second.empty()) sends_.erase(sends);
+      } else {
+        send->first_record();
+      }
+    }
+  }
+}
+
+// Healthy requests of other producers with the same client id wait for the storage too, but not for long.
+bool Retries::is_in_doubt(const Send& send) const {
+  constexpr DurationNs kShortestTimeout_ns = 100 * kMillisecond_ns;
+  return send.response != Response::none || cluster_.kernel().now() - send.time_ns >= kShortestTimeout_ns ||
+         struck_.contains(send.connection) || !cluster_.streams().exists(send.connection);
+}
+
+bool Retries::is_retry(Send& earlier, Send& now) const {
+  constexpr DurationNs kLatestRebuild_ns = 5 * kMinute_ns;
+  const bool is_exact = earlier.header.base_timestamp == now.header.base_timestamp;
+  if (earlier.connection == now.connection) {
+    // A request that has waited behind the failed one arrives in the instant of the response.
+    if (earlier.response != Response::error || (!is_exact && now.time_ns == earlier.response_ns))
+      return false;
+  }
+  if (earlier.response == Response::sent && (!is_exact || to_ms(earlier.time_ns) == to_ms(now.time_ns)))
+    return false;
+  return (is_exact || now.time_ns - earlier.time_ns <= kLatestRebuild_ns) &&
+         earlier.first_record() == now.first_record();
+}
+
+void Retries::drop_displaced(Sends& sends, const broker::Partition& leader,
+                             const formats::EntryHeader& entry) {
+  for (Send& send : sends) {
+    if (send.place.is_displaced_by(leader, entry)) send.place = {};
+    if (send.retry.is_displaced_by(leader, entry)) send.retry = {};
+    std::erase_if(send.overtakers,
+                  [&](const auto& one) { return one.second.first.is_displaced_by(leader, entry); });
+  }
+  // Nothing more can become of a request that has its response, once its retry is in the log.
+  std::erase_if(sends, [&leader](const Send& one) {
+    return one.response != Response::none && one.retry.offset < leader.high_watermark() &&
+           one.retry.is_in(leader);
+  });
+}
+
+void Retries::on_append(const events::Append& event) {
+  const broker::Partition& leader = event.leader;
+  const formats::Entry& entry = event.entry;
+  const broker::AdmissionOptions& sender = event.sender;
+  if (sends_.empty() && !history_.links_hold_back) return;
+  const std::uint64_t partition = subject_key(leader.identity().topic, leader.identity().index);
+  Sends none;
+  const auto known = sends_.find(partition);
+  Sends& sends = known == sends_.end() ? none : known->second;
+  drop_displaced(sends, leader, entry.header);
+  if (sender.connection == 0 || entry.header.kind != formats::PayloadKind::kKafkaBatch ||
+      entry.header.producer_id >= 0)
+    return;
+  const auto own = std::ranges::find_if(sends, [&sender](const Send& one) {
+    return one.connection == sender.connection && one.correlation_id == sender.correlation_id &&
+           one.place.offset < 0;
+  });
+  const bool has_arrived = own != sends.end();
+  Send now;
+  if (has_arrived) {
+    now = std::move(*own);
+    sends.erase(own);
+  } else {
+    // It has taken the fast path, which responds at once.
+    const auto header = formats::parse_batch_header(entry.payload.bytes());
+    if (!header.ok()) return;
+    now = {++last_number_,        std::string(sender.client_id), sender.connection,
+           sender.correlation_id, cluster_.kernel().now(),       *header,
+           entry.payload};
+    now.response = Response::sent;
+  }
+  now.place = Placement::of(leader, entry.header);
+  if (now.retry.is_in(leader)) {
+    note_duplicate(now, now.retry.offset, now.has_exact_retry, leader, entry.header);
+  } else {
+    compare(sends, now, leader, entry.header);
+  }
+  if (!has_arrived && history_.links_hold_back) now.first_record();
+  if (has_arrived || history_.links_hold_back) {
+    remember(partition, std::move(now));
+  } else if (known != sends_.end() && sends.empty()) {
+    sends_.erase(known);
+  }
+}
+
+void Retries::compare(Sends& sends, Send& now, const broker::Partition& leader,
+                      const formats::EntryHeader& entry) {
+  constexpr std::size_t kMostConnections = 8;
+  std::vector<Send*> attempts;
+  std::vector<Send*> others;
+  for (Send& one : sends) {
+    if (one.client != now.client || one.number > now.number || one.retry.offset >= 0 || !is_in_doubt(one))
+      continue;
+    (is_retry(one, now) ? attempts : others).push_back(&one);
+  }
+  const auto is_exact = [&now](const Send* one) {
+    return one->header.base_timestamp == now.header.base_timestamp;
+  };
+  if (std::ranges::any_of(attempts, is_exact)) std::erase_if(attempts, std::not_fn(is_exact));
+  std::ranges::stable_sort(attempts, {}, &Send::number);
+  const auto stored =
+      std::ranges::find_if(attempts, [&leader](const Send* one) { return one->place.is_in(leader); });
+  if (stored != attempts.end()) {
+    note_duplicate(**stored, now.place.offset, is_exact(*stored), leader, entry);
+  } else if (!attempts.empty()) {
+    note_overtakers(*attempts.front(), now, leader, entry);
+  }
+  const std::uint64_t first_sent = attempts.empty() ? now.number : attempts.front()->number;
+  for (Send* const one : others) {
+    if (one->number > first_sent || one->header.base_timestamp > now.header.base_timestamp ||
+        one->place.is_in(leader) || one->overtakers.size() == kMostConnections)
+      continue;
+    one->overtakers.try_emplace(now.connection, Overtakers{now.place}).first->second.end =
+        entry.next_offset();
+  }
+  for (Send* const one : attempts) {
+    one->retry = now.place;
+    one->has_exact_retry = is_exact(one);
+  }
+}
+
+void Retries::note_duplicate(const Send& first, std::int64_t other_offset, bool is_exact,
+                             const broker::Partition& leader, const formats::EntryHeader& entry) {
+  const auto [low, high] = std::minmax({first.place.offset, other_offset});
+  const char* cause = "it retried a batch that was stored but not acknowledged";
+  if (!is_exact)
+    cause = "it sent the same record with another timestamp after a batch was stored but not acknowledged";
+  if (first.response == Response::sent)
+    cause = "it sent a batch again with the same timestamp, as when the response is lost on its way";
+  std::string text =
+      absl::StrCat(client_text(first.client), " has stored a duplicate in ", leader.identity().name(),
+                   ", at the offsets ", low, " and ", high, ": ", cause, ", and enable.idempotence is off.");
+  if (first.header.record_count > 1)
+    absl::StrAppend(&text, " The batch had ", counted(first.header.record_count, "record"), ".");
+  const bool was_open = first.response == Response::none || first.response == Response::error;
+  notes_.add(leader, entry,
+             {.writer = first.client,
+              .text = std::move(text),
+              .error = is_exact && was_open ? "" : kDuplicateWord,
+              .time_ns = first.time_ns,
+              .doubt = first.number});
+}
+
+// Other connections may belong to other producers, whose records have no order with these.
+void Retries::note_overtakers(const Send& first, const Send& now, const broker::Partition& leader,
+                              const formats::EntryHeader& entry) {
+  std::int64_t from = entry.base_offset;
+  std::int64_t end = 0;
+  for (const std::uint64_t connection : {first.connection, now.connection}) {
+    const auto found = first.overtakers.find(connection);
+    if (found == first.overtakers.end() || !found->second.first.is_in(leader)) continue;
+    from = std::min(from, found->second.first.offset);
+    end = std::max(end, found->second.end);
+  }
+  if (from >= end) return;
+  const std::string outcome =
+      first.response == Response::error ? std::string(kafka::error_name(first.error)) : "no response";
+  notes_.add(leader, entry,
+             {.kind = Trouble::Kind::reordered,
+              .writer = first.client,
+              .text = absl::StrCat(
+                  client_text(first.client), " has stored records out of order in ", leader.identity().name(),
+                  ": ", offsets_text(from, end - from), " overtook the retry at ",
+                  offsets_text(entry.base_offset, entry.record_count), ", whose first request got ", outcome,
+                  " at ", moment_text(std::max(first.time_ns, first.response_ns), cluster_.kernel().epoch()),
+                  ", and enable.idempotence is off."),
+              .error = kReorderedWord,
+              .time_ns = first.time_ns,
+              .doubt = first.number});
+}
+
+std::string Retries::writer_without_acks(const broker::replicated::Loss& loss) const {
+  const auto found = one_way_.find(subject_key(loss.topic, loss.partition));
+  if (found == one_way_.end() || found->second.end <= loss.begin || found->second.begin >= loss.end)
+    return "";
+  return client_text(found->second.client);
+}
+
+void Retries::forget() {
+  sends_.clear();
+  struck_.clear();
+  one_way_.clear();
+}
+
+}  // namespace wt::harness::diagnosis

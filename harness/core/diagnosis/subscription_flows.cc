@@ -1,0 +1,291 @@
+#include "harness/core/diagnosis/subscription_flows.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "harness/core/diagnosis/log_facts.h"
+#include "sim/kernel/refusals.h"
+#include "sim/pulsar/compaction/compaction.h"
+#include "sim/pulsar/subscriptions/subscription.h"
+#include "sim/pulsar/wire/command_types.h"
+
+namespace wt::harness::diagnosis {
+namespace {
+
+std::string subscription_text(const std::string& name) {
+  return "The subscription " + name;
+}
+
+bool shares_messages(const pulsar::Subscription& subscription) {
+  return subscription.type() == pulsar::SubscriptionType::shared ||
+         subscription.type() == pulsar::SubscriptionType::key_shared;
+}
+
+}  // namespace
+
+std::string SubscriptionFlows::at(TimeNs time_ns) const {
+  return " at " + moment_text(time_ns, cluster_.kernel().epoch());
+}
+
+SubscriptionFlows::Key SubscriptionFlows::key_of(const broker::Partition& log, const std::string& name) {
+  return {subject_key(log.identity().topic, log.identity().index), hash_text(name)};
+}
+
+SubscriptionFlows::Flow& SubscriptionFlows::flow_of(const broker::Partition& log, const std::string& name) {
+  Flow& flow = remembered(flows_, key_of(log, name));
+  if (flow.topic_id != log.identity().topic_id) {
+    flow = {};
+    flow.topic_id = log.identity().topic_id;
+  }
+  return flow;
+}
+
+void SubscriptionFlows::add_start(const broker::Partition& log, const std::string& name, std::int64_t start) {
+  const Flow former = std::exchange(remembered(flows_, key_of(log, name)), {});
+  Flow& flow = flow_of(log, name);
+  std::optional<Lapse> lapse;
+  if (former.topic_id == flow.topic_id && former.own_expiry) {
+    lapse = former.own_expiry;
+    absl::StrAppend(&lapse->cause, ", and began anew at entry ", start);
+    flow.first = former.first;
+    flow.end = former.end;
+    if (start < std::min(lapse->end, former.end)) {
+      flow.repeat = lapse;
+      flow.repeat->from = std::max(start, former.first);
+      flow.repeat->end = std::min(lapse->end, former.end);
+    }
+    lapse->from = std::max(lapse->from, former.end);
+  } else if (const auto deletion = history_.deletions.find(former.topic_id.text());
+             former.topic_id != flow.topic_id && !former.has_left && deletion != history_.deletions.end()) {
+    const TimeNs time_ns = deletion->second.time_ns;
+    lapse = {0, 0, "new_topic",
+             absl::StrCat("the topic was deleted", at(time_ns),
+                          " with its subscriptions and created again, and the consumer began anew at entry ",
+                          start),
+             time_ns};
+  }
+  if (!lapse) return;
+  lapse->from = std::max(lapse->from, log.ordinals().start);
+  lapse->end = start;
+  if (lapse->from < start && unread_since(log, lapse->from, true))
+    notes_.add_skip(subscription_text(name), log.identity().name(), *lapse);
+}
+
+void SubscriptionFlows::add_departure(std::uint64_t partition, const std::string& name) {
+  if (const auto flow = flows_.find({partition, hash_text(name)}); flow != flows_.end())
+    flow->second.has_left = true;
+}
+
+void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
+  using Cause = events::CursorMove::Cause;
+  const broker::Partition& leader = move.leader;
+  const pulsar::Subscription& subscription = move.subscription;
+  const std::string& name = subscription.name();
+  const pulsar::AckState& acks = subscription.shared_cursor()->acks();
+  const bool may_go_back = move.cause == Cause::seek || move.cause == Cause::admin_reset;
+  if (is_resetting_ || name == pulsar::kCompactionSubscription ||
+      (move.to <= acks.mark() && !may_go_back && move.cause != Cause::inactivity))
+    return;
+  Flow& flow = flow_of(leader, name);
+  const TimeNs now_ns = cluster_.kernel().now();
+  Lapse lapse{std::max(acks.mark(), flow.end), move.to, "reset", "", now_ns};
+  if (may_go_back) {
+    flow.repeat.reset();
+    flow.redeliveries.clear();
+    flow.acknowledged.clear();
+    flow.leader_epoch = -1;
+  }
+  switch (move.cause) {
+    case Cause::seek:
+      // A consumer's own seek surprises only those who share its messages.
+      if (!shares_messages(subscription) || subscription.consumers().size() < 2) return;
+      lapse.word = "seek";
+      lapse.cause = absl::StrCat("one of its ", subscription.consumers().size(), " consumers sought entry ",
+                                 move.to, at(now_ns), ", which moves them all");
+      break;
+    case Cause::admin_reset:
+      lapse.cause = absl::StrCat("an administrator reset it to entry ", move.to, at(now_ns));
+      break;
+    case Cause::admin_skip:
+      lapse.cause = "an administrator skipped or cleared its backlog" + at(now_ns);
+      break;
+    case Cause::trim:
+      lapse.word = "deletion";
+      lapse.cause =
+          absl::StrCat("retention or a deletion moved the start of the log to entry ", move.to, at(now_ns));
+      break;
+    case Cause::admin_expiry:
+    case Cause::time_to_live: {
+      const bool goes_on = flow.expired_entries && flow.expired_entries->end == acks.mark();
+      flow.expired_entries = {
+          goes_on ? flow.expired_entries->from : acks.mark(), move.to, "expiry",
+          absl::StrCat(
+              "expired unacknowledged", at(now_ns),
+              move.cause == Cause::time_to_live ? ", by the TTL" : ", by an administrator's request"),
+          now_ns};
+      return;
+    }
+    case Cause::inactivity:
+      flow.own_expiry = {acks.mark(), acks.mark(), "expiry",
+                         absl::StrCat("it expired", at(now_ns), ", because it had no consumer for too long"),
+                         now_ns};
+      return;
+  }
+  if (may_go_back && move.to < flow.end) {
+    lapse.from = std::max(move.to, flow.first);
+    lapse.end = flow.end;
+    flow.repeat = std::move(lapse);
+    return;
+  }
+  if (lapse.from >= move.to || acks.unacked_before(move.to) == acks.unacked_before(lapse.from)) return;
+  if (move.cause == Cause::trim || unread_since(leader, lapse.from, true))
+    notes_.add_skip(subscription_text(name), leader.identity().name(), lapse);
+}
+
+void SubscriptionFlows::on_process_change(const events::ProcessChange& change) {
+  constexpr std::size_t kMostRanges = 100;
+  if (change.kind != events::ProcessChange::Kind::killed) return;
+  for (auto& [key, flow] : flows_) {
+    const auto cursor = flow.owner == change.process ? flow.cursor.lock() : nullptr;
+    if (cursor == nullptr || !cursor->is_durable()) continue;
+    flow.owner_died_ns = cluster_.kernel().now();
+    flow.acknowledged = {{cursor->acks().mark(), flow.first}};
+    for (const auto& [first, end] : cursor->acks().ranges()) {
+      if (flow.acknowledged.size() == kMostRanges) break;
+      flow.acknowledged.emplace(end, first);
+    }
+  }
+}
+
+void SubscriptionFlows::find_lost_acknowledgement(Flow& flow, std::int64_t ordinal) const {
+  const auto range = flow.acknowledged.upper_bound(ordinal);
+  if (range == flow.acknowledged.end() || ordinal < range->second) return;
+  flow.repeat = Lapse{ordinal, std::min(range->first, flow.end), "crash",
+                      absl::StrCat("its broker went down", at(flow.owner_died_ns),
+                                   " with an acknowledgement that it had not stored"),
+                      flow.owner_died_ns};
+  flow.acknowledged.erase(range);
+}
+
+void SubscriptionFlows::on_fault_hit(const events::FaultHit& event) {
+  const FaultSite& site = event.site;
+  if (!event.fault.is(FaultAction::drop_request) || site.point->protocol != FaultProtocol::pulsar) return;
+  const bool is_ack = site.api_key == static_cast<std::int32_t>(pulsar::CommandType::ack);
+  if (!is_ack &&
+      site.api_key != static_cast<std::int32_t>(pulsar::CommandType::redeliver_unacknowledged_messages))
+    return;
+  const auto flow = flows_.find({subject_key(site.topic, site.partition), hash_text(site.group)});
+  if (flow == flows_.end()) return;
+  flow->second.dropped_command = Lapse{
+      .end = flow->second.end,
+      .cause = absl::StrCat("a fault rule dropped ", is_ack ? "an acknowledgement" : "a request to redeliver",
+                            at(cluster_.kernel().now()),
+                            ", and a broker redelivers by itself only after a consumer has disconnected")};
+}
+
+std::string SubscriptionFlows::dropped_command_text(const broker::Partition& log, const std::string& name,
+                                                    std::int64_t mark) const {
+  const auto flow = flows_.find(key_of(log, name));
+  if (flow == flows_.end() || flow->second.topic_id != log.identity().topic_id) return "";
+  const std::optional<Lapse>& dropped = flow->second.dropped_command;
+  return dropped && mark < dropped->end ? dropped->cause : "";
+}
+
+void SubscriptionFlows::on_dispatch(const events::Dispatch& event) {
+  const broker::Partition& leader = event.leader;
+  const pulsar::Subscription& subscription = event.subscription;
+  const std::int64_t ordinal = event.ordinal;
+  Flow& flow = flow_of(leader, subscription.name());
+  if (flow.cursor.expired() || flow.leader_epoch != leader.leader_epoch()) {
+    flow.cursor = subscription.shared_cursor();
+    broker::Broker* const owner = cluster_.broker(leader.identity().broker);
+    flow.owner = owner == nullptr ? 0 : owner->process().id();
+  }
+  if (ordinal < flow.end) {
+    flow.dropped_command.reset();
+    find_lost_acknowledgement(flow, ordinal);
+  }
+  if (flow.repeat) {
+    notes_.add_repeat(subscription_text(subscription.name()), leader.identity().name(), flow.repeat, ordinal,
+                      ordinal + 1);
+  }
+  if (ordinal < flow.end && shares_messages(subscription)) {
+    flow.redeliveries.erase(flow.redeliveries.begin(),
+                            flow.redeliveries.lower_bound(subscription.shared_cursor()->acks().mark()));
+    count_redelivery(flow, leader, subscription.name(), ordinal, event.redeliveries);
+  }
+  flow.first = flow.first < 0 ? ordinal : std::min(flow.first, ordinal);
+  flow.end = std::max(flow.end, ordinal + 1);
+  flow.leader_epoch = leader.leader_epoch();
+  flow.has_left = false;
+}
+
+// One redelivery after an unload is healthy, and so is a count that starts again with a restarted consumer.
+void SubscriptionFlows::count_redelivery(Flow& flow, const broker::Partition& log, const std::string& name,
+                                         std::int64_t ordinal, std::uint32_t count) {
+  constexpr std::size_t kMostEntries = 100;
+  const std::int32_t epoch = log.leader_epoch();
+  if (flow.redeliveries.size() == kMostEntries && !flow.redeliveries.contains(ordinal)) return;
+  Redelivery& known =
+      flow.redeliveries.try_emplace(ordinal, Redelivery{0, flow.leader_epoch < 0 ? epoch : flow.leader_epoch})
+          .first->second;
+  const bool has_restarted = std::exchange(known.leader_epoch, epoch) != epoch;
+  const bool has_fallen = std::exchange(known.count, count) > count;
+  ++known.deliveries;
+  known.restarts += has_restarted ? 1 : 0;
+  known.falls += has_fallen ? 1 : 0;
+  if (has_restarted ? !has_fallen && known.restarts < 2 : !has_fallen || known.falls < 2) return;
+  const std::string who = subscription_text(name);
+  const std::string partition = log.identity().name();
+  notes_.add(who,
+             {Trouble::Kind::repeated,
+              absl::StrCat(who, " has received entry ", ordinal, " of ", partition, " ", known.deliveries,
+                           " times, but its redelivery count was ", count, at(cluster_.kernel().now()),
+                           ": the count starts again when ",
+                           has_restarted ? "the topic is unloaded or moves"
+                                         : "the last consumer leaves or a part of the batch is acknowledged",
+                           ", so a dead letter comes late or never."),
+              {partition},
+              cluster_.kernel().now(),
+              has_restarted ? "flow.repeated.unload" : "flow.repeated.count"});
+}
+
+std::string SubscriptionFlows::expiry_text(const broker::Partition& log, const std::string& name) const {
+  const auto flow = flows_.find(key_of(log, name));
+  if (flow == flows_.end() || flow->second.topic_id != log.identity().topic_id ||
+      !flow->second.expired_entries)
+    return "";
+  const Lapse& expired = *flow->second.expired_entries;
+  return absl::StrCat(entries_text(expired.from, expired.end - expired.from), " of ", log.identity().name(),
+                      " ", expired.cause);
+}
+
+void SubscriptionFlows::note_expiry(const broker::Partition& log, const std::string& name) {
+  const std::string text = expiry_text(log, name);
+  if (text.empty()) return;
+  const std::string who = subscription_text(name);
+  notes_.add(who, {Trouble::Kind::silent,
+                   absl::StrCat(who, " misses messages: ", text, "."),
+                   {log.identity().name()},
+                   flow_of(log, name).expired_entries->time_ns,
+                   "flow.skipped.expiry"});
+}
+
+// A reset deletes the backlogs on purpose.
+void SubscriptionFlows::on_intervention(const Intervention& intervention) {
+  if (intervention.kind == Intervention::Kind::reset) is_resetting_ = true;
+  if (intervention.kind == Intervention::Kind::reset_done) is_resetting_ = false;
+  if (intervention.kind != Intervention::Kind::move_subscription) return;
+  // An administrator may have made the subscription anew, without its acknowledgements.
+  const std::uint64_t name = hash_text(intervention.name);
+  for (auto& [key, flow] : flows_) {
+    if (intervention.name.empty() || key.second == name) flow.acknowledged.clear();
+  }
+}
+
+void SubscriptionFlows::forget() {
+  notes_.forget();
+  flows_.clear();
+}
+
+}  // namespace wt::harness::diagnosis

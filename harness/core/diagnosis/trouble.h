@@ -1,0 +1,90 @@
+// One sentence of a diagnosis, and its forms for texts and pages.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "sim/cluster/json_fields.h"
+#include "sim/kernel/time.h"
+
+namespace wt::harness::diagnosis {
+
+struct Trouble {
+  // A diagnosis has this order. What is certainly wrong comes first, and causes stand before their effects.
+  enum class Kind : std::uint8_t {
+    lost,
+    leader,
+    fenced,
+    refused,
+    duplicate,
+    reordered,
+    lso,
+    silent,
+    repeated,
+    aborted,
+    group,
+    subscription
+  };
+  Kind kind = Kind::lost;
+  std::string text;
+  std::vector<std::string> partitions{};  // such as "orders-1"
+  TimeNs time_ns = 0;                     // When it began, or 0 if that is unknown. A report opens there.
+  // The error that a refused client got, or a word for what has happened to records. Unlike the text, it is
+  // the same for other clients.
+  std::string error{};
+  bool is_flow = false;  // It was found by following the records, and no response or state shows it.
+};
+
+// Collects troubles, and gives the partitions that have one cause one sentence.
+class Findings {
+ public:
+  void add(Trouble trouble) { troubles_.push_back(std::move(trouble)); }
+  // The sentence describes a user's partition if it can, and of those the first by name. The result is valid
+  // until the next trouble is added.
+  Trouble& affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
+                  absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0,
+                  const std::string& error = "");
+  // Returns the troubles in the order in which they were found.
+  std::vector<Trouble> take();
+
+ private:
+  std::vector<Trouble> troubles_;
+  std::map<std::pair<Trouble::Kind, std::string>, std::size_t> causes_;  // places in `troubles_`
+};
+
+// How long a condition that healthy clusters pass through must have lasted to count as a trouble.
+struct Patience {
+  DurationNs held_ns = 0;       // an open transaction, a log that is being opened, a blocked subscription
+  DurationNs rebalance_ns = 0;  // one rebalance
+  DurationNs progress_ns = 0;   // a record that is neither committed nor acknowledged
+  DurationNs start_ns = 0;      // a new member that has yet to join or to fetch
+};
+// Kafka Streams commits every 30 s, and a new group waits 3 s for further members.
+inline constexpr Patience kWhileRunning{5 * kSecond_ns, 10 * kSecond_ns, 35 * kSecond_ns, 35 * kSecond_ns};
+// Whatever is unfinished may explain a failure, except that consumers commit only every 5 s, and hear
+// of a rebalance with their next heartbeat.
+inline constexpr Patience kAtTheEnd{0, 4 * kSecond_ns, 6 * kSecond_ns, 0};
+
+// "12.4 s", "70 s", "15 min"
+std::string rough_duration(DurationNs duration_ns);
+// "12.4 s", for a time in a run that began at `start_ns`.
+std::string moment_text(TimeNs time_ns, TimeNs start_ns);
+// "The client shop", or "A client" if it has no name.
+std::string client_text(std::string_view name);
+// "the producer shop", or "a newer producer" if the one that has fenced another is not known.
+std::string successor_text(std::string_view name);
+// The name in the live view, and the words for several troubles of the kind.
+const char* name_of(Trouble::Kind kind);
+const char* plural_of(Trouble::Kind kind);
+// Sorts by kind, and keeps the first sentences of each. The one that counts the rest has their partitions.
+std::vector<Trouble> abridged_troubles(std::vector<Trouble> all);
+// Returns the paragraph that opens the text below a failure, or nothing if there is no trouble.
+std::string diagnosis_text(const std::vector<Trouble>& troubles);
+// Returns the troubles as the live view and the report have them.
+cluster::json::array describe_troubles(const std::vector<Trouble>& troubles);
+
+}  // namespace wt::harness::diagnosis
