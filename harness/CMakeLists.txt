@@ -8,8 +8,8 @@ if(commit)
 endif()
 set_source_files_properties(core/journal/build_info.cc PROPERTIES COMPILE_DEFINITIONS WT_VERSION="${PROJECT_VERSION}${build}")
 
-wt_library(session_core FOLDERS core/journal core/simulation core/text core/diagnosis core/timeline core/report
-                                core/control core/runner DEPS cluster)
+wt_library(session_core FOLDERS core/journal core/simulation core/text core/messaging core/diagnosis core/timeline
+                                core/report core/control core/runner DEPS cluster)
 include(core/report/pages/embed.cmake)
 if(EMSCRIPTEN)
   include(wasm/module.cmake)

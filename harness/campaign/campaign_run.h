@@ -82,10 +82,6 @@ class RunImpl final : private search::OutageHost {
   detail::RunPort& port() noexcept { return *port_; }
   wt::harness::process::RunSettings settings() const;
   const search::Settings& search_settings() const noexcept { return settings_; }
-  // It is null once the run has no further use for the bytes of its connections.
-  wt::harness::traffic::PulsarTap* tap() {
-    return taps_ && !has_taken_processes_ ? &taps_->pulsar() : nullptr;
-  }
   // The run must be recorded.
   const search::History& history_so_far() const { return taps_->so_far(); }
   // What the processes do from now on is no part of the run's history.

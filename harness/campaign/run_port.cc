@@ -172,7 +172,6 @@ void RunPort::close(std::uint64_t connection) {
 
 void RunPort::deliver(wt::harness::EntryKind kind, wt::ConnectionId connection, wt::Slice bytes) {
   if (kernel_.finding()) return;
-  if (run_.tap() != nullptr && kind == wt::harness::EntryKind::bytes) run_.tap()->on_input(connection, bytes);
   std::vector<wt::harness::ConnectionInput> inputs;
   inputs.push_back({kind, connection, std::move(bytes)});
   runner_.deliver(inputs);
@@ -180,7 +179,6 @@ void RunPort::deliver(wt::harness::EntryKind kind, wt::ConnectionId connection, 
 
 void RunPort::on_outputs(std::vector<wt::harness::Output>& outputs) {
   has_input_ = true;
-  if (run_.tap() != nullptr) run_.tap()->on_outputs(outputs);
   for (const wt::harness::Output& output : outputs) {
     if (closed_.erase(output.connection) > 0) {
       if (!output.over) to_reset_.push_back(output.connection);

@@ -2,7 +2,7 @@
 
 #include "harness/check/history/history_writes.h"
 #include "harness/check/judge/replica_checks.h"
-#include "harness/check/traffic/batch_records.h"
+#include "harness/core/messaging/records.h"
 #include "sim/broker/border.h"
 #include "sim/broker/transactions.h"
 #include "sim/cluster/storage_services.h"
@@ -140,7 +140,7 @@ class LogWalk {
                                               commits_[header.producer_id]);
       }
     };
-    traffic::visit_batch(batch, formats::ValidationOptions().content_limit_bytes, take);
+    messaging::visit_batch(batch, formats::ValidationOptions().content_limit_bytes, take);
   }
 
   cluster::Cluster& cluster_;

@@ -26,12 +26,8 @@ StatusOr<History> read_history(const JournalReader& journal, std::size_t planned
   Taps taps(simulated, planned_rules);
   bool has_overflow = false;
   JournalReader ahead = journal;
-  for (Entry entry; ahead.next(entry);) {
-    if (entry.kind == EntryKind::bytes) taps.pulsar().on_input(entry.connection, entry.payload);
-    has_overflow = has_overflow || entry.kind == EntryKind::overflow;
-  }
+  for (Entry entry; !has_overflow && ahead.next(entry);) has_overflow = entry.kind == EntryKind::overflow;
   ReplayOptions watching;
-  watching.outputs = &taps.pulsar();
   watching.on_input = [&](const Entry& input) {
     if (on_command && input.kind == EntryKind::execute)
       on_command(text_at(parse_or_null(std::string(input.payload.text())), "do"), taps);

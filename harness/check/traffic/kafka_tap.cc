@@ -1,19 +1,22 @@
 #include "harness/check/traffic/kafka_tap.h"
 
 #include <algorithm>
+#include <iterator>
 
-#include "harness/check/traffic/batch_records.h"
 #include "harness/check/traffic/stored_records.h"
+#include "harness/core/messaging/retry_keys.h"
+#include "harness/core/text/text.h"
+#include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
 #include "sim/controller/elections.h"
-#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
+#include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
-#include "sim/kafka/wire/messages/transactions.h"
+#include "sim/kafka/wire/messages/produce.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::traffic {
@@ -21,46 +24,23 @@ namespace {
 
 using kafka::ErrorCode;
 
-constexpr std::size_t kMostBatch_bytes = std::size_t{64} << 20;
-constexpr std::int64_t kLatestTimestamp = -1;
-constexpr std::int64_t kEarliestTimestamp = -2;
-
-std::optional<std::string> copy_of(const std::optional<std::span<const std::uint8_t>>& bytes) {
-  if (!bytes) return std::nullopt;
-  return std::string(bytes->begin(), bytes->end());
-}
-
-template <class Visit>
-void for_each_record(const std::optional<SliceList>& records, const Visit& visit) {
-  if (!records) return;
-  for (const Slice& batch : formats::split_batches(flatten(*records)).batches) {
-    visit_batch(batch, kMostBatch_bytes,
-                [&visit](const formats::BatchHeader& header, const formats::RecordView& record) {
-                  if (!header.control()) visit(header, record);
-                });
-  }
-}
-
-void note_error(ClientRequest& request, ErrorCode code) {
-  if (code != ErrorCode::kNone && request.error.empty()) request.error = kafka::error_name(code);
-}
-
 void note_topic(ClientRequest& request, const std::string& topic) {
   if (std::find(request.topics.begin(), request.topics.end(), topic) == request.topics.end())
     request.topics.push_back(topic);
 }
 
-}  // namespace
-
-std::string KafkaTap::topic_name(const std::string& name, const Uuid& id) const {
-  const controller::ImagePtr image = name.empty() ? cluster_.image() : nullptr;
-  const controller::TopicState* const topic = image == nullptr ? nullptr : image->topic(id);
-  return topic == nullptr ? name : topic->name;
+void note_partition(ClientRequest& request, const messaging::Place& place) {
+  note_topic(request, place.first);
+  request.partitions.push_back(place);
 }
+
+}  // namespace
 
 // --- requests ---
 
-void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+void KafkaTap::on_kafka_arrival(const events::KafkaArrival& event) {
+  const kafka::SeenRequest seen = kafka::seen_request(event.request);
+  const schema::AnyMessage& body = event.request.request.body;
   Pending& pending = pending_[seen.connection] = {};
   pending.request = history_.requests.size();
   ClientRequest& request = history_.requests.emplace_back();
@@ -71,31 +51,26 @@ void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessa
   request.group = seen.group;
   request.transactional_id = seen.transactional_id;
   if (!seen.topic.empty()) request.topics.push_back(seen.topic);
-  shares_.on_request(pending.request, body);
+  for (const messaging::Lookup& lookup : messaging::lookups_in(body)) {
+    note_partition(request, lookup.place);
+    request.wants_earliest = request.wants_earliest || lookup.timestamp == messaging::Lookup::kEarliest;
+    if (lookup.timestamp == messaging::Lookup::kLatest) pending.wanted_ends.insert(lookup.place);
+  }
   if (const auto* produce = body.get<kafka::ProduceRequest>()) {
-    take_produce(*produce, pending);
+    request.handled = pending.unacknowledged = produce->acks == 0;
+    take_sends(body, pending);
   } else if (const auto* fetch = body.get<kafka::FetchRequest>()) {
     take_fetch(*fetch, pending);
   } else if (const auto* offsets = body.get<kafka::OffsetFetchRequest>()) {
     take_offset_fetch(*offsets, request);
-  } else if (const auto* list = body.get<kafka::ListOffsetsRequest>()) {
-    for (const auto& topic : list->topics) {
-      note_topic(request, topic.name);
-      for (const auto& partition : topic.partitions) {
-        request.wants_earliest = request.wants_earliest || partition.timestamp == kEarliestTimestamp;
-        request.partitions.emplace_back(topic.name, partition.partition_index);
-        if (partition.timestamp == kLatestTimestamp) pending.wanted_ends.insert(request.partitions.back());
-      }
-    }
-  } else if (const auto* commit = body.get<kafka::OffsetCommitRequest>()) {
+  } else if (const auto commit = messaging::commit_in(body, names())) {
     take_commit(*commit, pending);
-  } else if (const auto* transactional = body.get<kafka::TxnOffsetCommitRequest>()) {
-    take_commit(*transactional, pending);
-    pending.producer = {transactional->producer_id, transactional->producer_epoch};
-  } else if (const auto* end = body.get<kafka::EndTxnRequest>()) {
-    pending.producer = {end->producer_id, end->producer_epoch};
-    pending.commit = end->committed;
-    request.details = end->committed ? ": commit" : ": abort";
+  } else if (const auto share = messaging::share_commit_in(body, names())) {
+    take_share_commit(*share, pending);
+  } else if (const auto end = messaging::transaction_end_in(body)) {
+    pending.producer = end->producer;
+    pending.end = end->commits ? WriteState::committed : WriteState::aborted;
+    request.details = end->commits ? ": commit" : ": abort";
   } else if (const auto* sync = body.get<kafka::SyncGroupRequest>()) {
     pending.member_id = sync->member_id;
   } else if (const auto* versions = body.get<kafka::ApiVersionsRequest>()) {
@@ -104,55 +79,50 @@ void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessa
   }
 }
 
-void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pending) {
+void KafkaTap::on_unsupported_version(const events::UnsupportedVersion& event) {
+  if (const kafka::ApiSpec* const api = kafka::find_api(event.api_key))
+    history_.unsupported_versions[std::string(api->name)] = event.api_version;
+}
+
+void KafkaTap::take_sends(const schema::AnyMessage& body, Pending& pending) {
   ClientRequest& request = history_.requests[pending.request];
-  pending.unacknowledged = produce.acks == 0;
-  for (const auto& topic : produce.topic_data) {
-    const std::string name = topic_name(topic.name, topic.topic_id);
-    note_topic(request, name);
-    for (const auto& partition : topic.partition_data) {
-      std::int64_t index = 0;
-      for_each_record(partition.records, [&](const formats::BatchHeader& header,
-                                             const formats::RecordView& view) {
-        WrittenRecord& record = pending.records.emplace_back();
-        record.at = {name, partition.index, index++};
-        record.key = copy_of(view.key);
-        record.value = copy_of(view.value);
+  for (const messaging::Send& send : messaging::sends_in(body, names())) {
+    const std::string& topic = send.place.first;
+    note_topic(request, topic);
+    std::int64_t index = 0;
+    for (const messaging::Batch& batch : send.batches()) {
+      batch.for_each_record([&](std::int64_t, const formats::RecordView& view) {
+        WrittenRecord& record =
+            pending.records.emplace_back(written_record(messaging::record_of(send.place, index++, view)));
         record.timestamp_ms = view.timestamp;
-        for (const formats::HeaderView& one : view.headers())
-          record.headers.push_back({std::string(one.key), copy_of(one.value)});
-        cluster::commands::DecodedRecord decoded = codecs_.decode(name, view);
+        cluster::commands::DecodedRecord decoded = codecs_.decode(topic, view);
         record.key_json = std::move(decoded.key.json);
         record.value_json = std::move(decoded.value.json);
         record.value_error = decoded.value.error.value_or("");
         record.request = pending.request;
         if (request.fingerprint == 0)
-          request.fingerprint = fold64(hash_text(name + record.key.value_or("") + record.value.value_or("")),
-                                       static_cast<std::uint64_t>(header.base_timestamp));
-        record.transactional = header.transactional();
-        record.idempotent = header.has_producer_id();
-        pending.producer = {header.producer_id, header.producer_epoch};
+          request.fingerprint = fold64(hash_text(topic), messaging::retry_key(batch.header, view));
+        record.transactional = batch.header.transactional();
+        record.idempotent = batch.header.has_producer_id();
+        pending.producer = {batch.header.producer_id, batch.header.producer_epoch};
       });
-      // With acks=0 no response tells the offsets, so finish() looks the records up in the log.
-      if (produce.acks == 0) add_records(pending, name, partition.index, log_ends_[{name, partition.index}]);
     }
+    // With acks=0 no response tells the offsets, so finish() looks the records up in the log.
+    if (pending.unacknowledged) add_records(pending, send.place, log_ends_[send.place]);
   }
-  request.handled = produce.acks == 0;
-  const std::size_t count = pending.records.size();
-  request.details = ", " + std::to_string(count) + (count == 1 ? " record" : " records");
-  if (produce.acks == 0) request.details += " with acks=0";
+  request.details = ", " + counted(std::ssize(pending.records), "record");
+  if (pending.unacknowledged) request.details += " with acks=0";
 }
 
 void KafkaTap::take_fetch(const kafka::FetchRequest& fetch, const Pending& pending) {
   ClientRequest& request = history_.requests[pending.request];
   request.read_uncommitted = fetch.isolation_level == 0;
+  positions_[request.connection].take(fetch);
   for (const auto& topic : fetch.topics) {
-    const std::string name = topic_name(topic.topic, topic.topic_id);
-    note_topic(request, name);
+    const std::string name = names().of(topic.topic, topic.topic_id);
     for (const auto& partition : topic.partitions) {
-      request.partitions.emplace_back(name, partition.partition);
-      fetch_offsets_[{request.connection, name, partition.partition}] = partition.fetch_offset;
-      const auto end = told_ends_.find({request.client_id, name, partition.partition});
+      note_partition(request, {name, partition.partition});
+      const auto end = told_ends_.find({request.client_id, request.partitions.back()});
       if (end == told_ends_.end() || end->second != partition.fetch_offset) continue;
       history_.fetches_at_end.push_back({{name, partition.partition, end->second}, pending.request});
       told_ends_.erase(end);
@@ -171,61 +141,67 @@ void KafkaTap::take_offset_fetch(const kafka::OffsetFetchRequest& fetch, ClientR
   for (const auto& group : fetch.groups) {
     if (!group.topics) continue;
     for (const auto& topic : *group.topics)
-      add(topic_name(topic.name, topic.topic_id), topic.partition_indexes);
+      add(names().of(topic.name, topic.topic_id), topic.partition_indexes);
   }
 }
 
-template <class Commit>
-void KafkaTap::take_commit(const Commit& commit, Pending& pending) {
+void KafkaTap::take_commit(const messaging::Commit& commit, Pending& pending) {
   ClientRequest& request = history_.requests[pending.request];
   pending.member_id = commit.member_id;
-  for (const auto& topic : commit.topics) {
-    const std::string name = topic_name(topic.name, topic.topic_id);
-    note_topic(request, name);
-    for (const auto& partition : topic.partitions) {
-      request.partitions.emplace_back(name, partition.partition_index);
-      pending.offsets[{name, partition.partition_index}] = partition.committed_offset;
-      if (pending.offsets.size() > 3) continue;
-      request.details += ", partition " + std::to_string(partition.partition_index) + " at " +
-                         std::to_string(partition.committed_offset);
-    }
+  if (commit.producer) pending.producer = *commit.producer;
+  for (const messaging::Offset& one : commit.offsets) {
+    note_partition(request, one.place);
+    pending.offsets[one.place] = one.offset;
+    if (pending.offsets.size() > 3) continue;
+    request.details +=
+        ", partition " + std::to_string(one.place.second) + " at " + std::to_string(one.offset);
   }
   if (pending.offsets.size() > 3) request.details += " and more";
 }
 
+void KafkaTap::take_share_commit(const messaging::ShareCommit& commit, Pending& pending) {
+  ClientRequest& request = history_.requests[pending.request];
+  request.group = commit.group;
+  request.unordered = true;
+  if (commit.acknowledges()) request.details = ", with acknowledgements";
+  for (const auto& [place, ranges] : commit.partitions) {
+    if (!place.first.empty()) note_topic(request, place.first);
+    std::ranges::copy(ranges, std::back_inserter(pending.acknowledgements[place]));
+  }
+}
+
 // --- responses ---
 
-void KafkaTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  const Pending& pending = pending_.at(seen.connection);
+void KafkaTap::on_kafka_result(const events::KafkaResult& event) {
+  const schema::AnyMessage& body = event.reply.body;
+  Pending& pending = pending_.at(event.request.connection.id);
   last_handled_ = pending.request;
   ClientRequest& request = history_.requests[pending.request];
   request.handled = true;
-  shares_.on_result(pending.request, body);
-  if (const auto* produce = body.get<kafka::ProduceResponse>()) {
-    for (const auto& topic : produce->responses) {
-      for (const auto& partition : topic.partition_responses) {
-        note_error(request, partition.error_code);
-        if (partition.error_code == ErrorCode::kNone)
-          add_records(pending, topic_name(topic.name, topic.topic_id), partition.index,
-                      partition.base_offset);
-      }
+  const bool is_send = body.get<kafka::ProduceResponse>() != nullptr;
+  for (const messaging::Outcome& outcome : messaging::outcomes_in(body, names())) {
+    if (outcome.error != ErrorCode::kNone) {
+      if (request.error.empty()) request.error = kafka::error_name(outcome.error);
+    } else if (is_send) {
+      add_records(pending, outcome.place, outcome.offset);
+    } else if (pending.end) {
+      end_transaction(pending.producer, *pending.end);
+    } else if (const auto offset = pending.offsets.find(outcome.place); offset != pending.offsets.end()) {
+      add_commit(pending, outcome.place, offset->second);
+    } else if (request.unordered) {
+      if (!outcome.place.first.empty()) note_topic(request, outcome.place.first);
+      finish_shares(request.group, outcome.place, pending.acknowledgements[outcome.place]);
     }
-    if (!request.error.empty() && !request.hit) on_hit(seen.connection);
-  } else if (const auto* list = body.get<kafka::ListOffsetsResponse>()) {
+  }
+  if (is_send && !request.error.empty() && !request.hit) on_hit(request.connection);
+  if (const auto* list = body.get<kafka::ListOffsetsResponse>()) {
     for (const auto& topic : list->topics) {
       for (const auto& partition : topic.partitions) {
-        if (partition.offset > 0 && pending.wanted_ends.contains({topic.name, partition.partition_index}))
-          told_ends_[{request.client_id, topic.name, partition.partition_index}] = partition.offset;
+        const Place place(topic.name, partition.partition_index);
+        if (partition.offset > 0 && pending.wanted_ends.contains(place))
+          told_ends_[{request.client_id, place}] = partition.offset;
       }
     }
-  } else if (const auto* commit = body.get<kafka::OffsetCommitResponse>()) {
-    add_commits(*commit, pending);
-  } else if (const auto* transactional = body.get<kafka::TxnOffsetCommitResponse>()) {
-    add_commits(*transactional, pending);
-  } else if (const auto* end = body.get<kafka::EndTxnResponse>()) {
-    note_error(request, end->error_code);
-    if (end->error_code == ErrorCode::kNone)
-      end_transaction(pending.producer, pending.commit ? WriteState::committed : WriteState::aborted);
   } else if (const auto* join = body.get<kafka::JoinGroupResponse>()) {
     request.lacks_member_id = join->error_code == ErrorCode::kMemberIdRequired;
   } else if (const auto* sync = body.get<kafka::SyncGroupResponse>()) {
@@ -241,11 +217,25 @@ void KafkaTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessag
   }
 }
 
-void KafkaTap::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  if (const auto pending = pending_.find(seen.connection); pending != pending_.end())
-    shares_.on_answer(pending->second.request, body, seen.time_ns - cluster_.kernel().epoch());
-  if (const auto* fetch = body.get<kafka::FetchResponse>())
-    add_deliveries(*fetch, pending_.at(seen.connection), seen.time_ns - cluster_.kernel().epoch());
+void KafkaTap::on_kafka_response(const events::KafkaResponse& event) {
+  const auto pending = pending_.find(event.request.connection.id);
+  if (event.reply.kind != kafka::Reply::Kind::answer || pending == pending_.end()) return;
+  const std::size_t index = pending->second.request;
+  ClientRequest& request = history_.requests[index];
+  const TimeNs time_ns = event.request.process.now() - cluster_.kernel().epoch();
+  for (const messaging::Delivery& delivery :
+       messaging::deliveries_in(event.reply.body, positions_[request.connection], names())) {
+    if (!delivery.acquired || !delivery.place.first.empty()) note_topic(request, delivery.place.first);
+    for (const messaging::Batch& batch : delivery.batches) {
+      batch.for_each_record([&](std::int64_t offset, const formats::RecordView& view) {
+        if (!delivery.includes(offset)) return;
+        const RecordPosition at{delivery.place.first, delivery.place.second, offset};
+        history_.deliveries.push_back({at, std::nullopt, index, time_ns, history_.requests.size()});
+        if (view.key) history_.deliveries.back().key.emplace(view.key->begin(), view.key->end());
+        if (delivery.acquired) history_.unfinished_shares[request.group].insert(at);
+      });
+    }
+  }
 }
 
 void KafkaTap::on_hit(std::uint64_t connection) {
@@ -253,8 +243,8 @@ void KafkaTap::on_hit(std::uint64_t connection) {
   history_.hit_records.insert(history_.hit_records.end(), records.begin(), records.end());
 }
 
-void KafkaTap::add_records(const Pending& pending, const std::string& topic, std::int32_t partition,
-                           std::int64_t base) {
+void KafkaTap::add_records(const Pending& pending, const Place& place, std::int64_t base) {
+  const auto& [topic, partition] = place;
   note_replication(topic);
   for (const WrittenRecord& sent : pending.records) {
     if (sent.at.topic != topic || sent.at.partition != partition || base < 0) continue;
@@ -265,7 +255,7 @@ void KafkaTap::add_records(const Pending& pending, const std::string& topic, std
     } else if (!written_.insert(at).second) {
       continue;
     }
-    log_ends_[{topic, partition}] = at.offset + 1;
+    log_ends_[place] = at.offset + 1;
     if (sent.transactional) transaction_of(pending).records.push_back(history_.records.size());
     WrittenRecord& record = history_.records.emplace_back(sent);
     record.at = at;
@@ -273,44 +263,29 @@ void KafkaTap::add_records(const Pending& pending, const std::string& topic, std
   }
 }
 
-template <class Response>
-void KafkaTap::add_commits(const Response& response, const Pending& pending) {
+void KafkaTap::add_commit(const Pending& pending, const Place& place, std::int64_t offset) {
+  const bool transactional = pending.producer.first >= 0;
+  if (transactional) transaction_of(pending).commits.push_back(history_.commits.size());
+  OffsetCommit& commit = history_.commits.emplace_back();
+  commit.at = {place.first, place.second, offset};
+  commit.request = pending.request;
+  commit.state = transactional ? WriteState::open : WriteState::committed;
+  // A cooperative consumer commits the partitions that it gives up after it has received its new assignment.
   const auto assignment = assignments_.find(pending.member_id);
-  for (const auto& topic : response.topics) {
-    for (const auto& partition : topic.partitions) {
-      note_error(history_.requests[pending.request], partition.error_code);
-      const std::pair name(topic_name(topic.name, topic.topic_id), partition.partition_index);
-      const auto offset = pending.offsets.find(name);
-      if (partition.error_code != ErrorCode::kNone || offset == pending.offsets.end()) continue;
-      const bool transactional = pending.producer.first >= 0;
-      if (transactional) transaction_of(pending).commits.push_back(history_.commits.size());
-      OffsetCommit& commit = history_.commits.emplace_back();
-      commit.at = {name.first, name.second, offset->second};
-      commit.request = pending.request;
-      commit.state = transactional ? WriteState::open : WriteState::committed;
-      // A cooperative consumer commits the partitions that it gives up after it has received its new
-      // assignment.
-      commit.foreign = assignment != assignments_.end() && !assignment->second.current.contains(name) &&
-                       !assignment->second.previous.contains(name);
-    }
-  }
+  commit.foreign = assignment != assignments_.end() && !assignment->second.current.contains(place) &&
+                   !assignment->second.previous.contains(place);
 }
 
-void KafkaTap::add_deliveries(const kafka::FetchResponse& response, const Pending& pending, TimeNs time_ns) {
-  ClientRequest& request = history_.requests[pending.request];
-  for (const auto& topic : response.responses) {
-    const std::string name = topic_name(topic.topic, topic.topic_id);
-    note_topic(request, name);
-    for (const auto& partition : topic.partitions) {
-      // A consumer skips the records of a batch that precede the offset that it asked for.
-      const std::int64_t first = fetch_offsets_[{request.connection, name, partition.partition_index}];
-      for_each_record(
-          partition.records, [&](const formats::BatchHeader& header, const formats::RecordView& view) {
-            const RecordPosition at{name, partition.partition_index, header.base_offset + view.offset_delta};
-            if (at.offset >= first)
-              history_.deliveries.push_back(
-                  {at, copy_of(view.key), pending.request, time_ns, history_.requests.size()});
-          });
+void KafkaTap::finish_shares(const std::string& group, const Place& place,
+                             const std::vector<kafka::Acknowledgement>& ranges) {
+  using Type = kafka::AcknowledgeType;
+  if (!kafka::are_well_formed(ranges, true)) return;
+  std::set<RecordPosition>& unfinished = history_.unfinished_shares[group];
+  for (const kafka::Acknowledgement& range : ranges) {
+    const auto end = unfinished.upper_bound({place.first, place.second, range.last_offset});
+    for (auto at = unfinished.lower_bound({place.first, place.second, range.first_offset}); at != end;) {
+      const Type type = messaging::type_at(range, at->offset);
+      at = type == Type::release || type == Type::renew ? std::next(at) : unfinished.erase(at);
     }
   }
 }
@@ -353,8 +328,10 @@ void KafkaTap::note_replication(const std::string& topic) {
                                  controller::allows_unclean(*image, *state)};
 }
 
-void KafkaTap::on_loss(const broker::replicated::Loss& loss) {
+void KafkaTap::on_log_loss(const events::LogLoss& event) {
   using broker::replicated::LossCause;
+  if (event.has_grown) return;
+  const broker::replicated::Loss& loss = event.loss;
   bool acknowledged = false;
   for (WrittenRecord& record : history_.records) {
     const RecordPosition& at = record.at;
@@ -385,7 +362,7 @@ KafkaTap::OpenTransaction& KafkaTap::transaction_of(const Pending& pending) {
   return transaction;
 }
 
-void KafkaTap::end_transaction(ProducerEpoch producer, WriteState state) {
+void KafkaTap::end_transaction(Producer producer, WriteState state) {
   const auto ended = transactions_.extract(producer);
   if (ended.empty()) return;
   for (const std::size_t record : ended.mapped().records) {
@@ -397,12 +374,12 @@ void KafkaTap::end_transaction(ProducerEpoch producer, WriteState state) {
 void KafkaTap::finish(SimulatedCluster& simulated) {
   for (const auto& [topic, writes] : unacknowledged_) find_dropped_writes(simulated, topic, writes);
   // Every abort that the producer did not ask for raises its epoch.
-  std::vector<ProducerEpoch> aborted;
+  std::vector<Producer> aborted;
   for (const auto& [producer, transaction] : transactions_) {
     const std::optional<cluster::TransactionView> now = cluster::find_transaction(cluster_, transaction.id);
-    if (now && ProducerEpoch(now->producer_id, now->epoch) != producer) aborted.push_back(producer);
+    if (now && Producer(now->producer_id, now->epoch) != producer) aborted.push_back(producer);
   }
-  for (const ProducerEpoch& producer : aborted) end_transaction(producer, WriteState::aborted);
+  for (const Producer& producer : aborted) end_transaction(producer, WriteState::aborted);
 }
 
 }  // namespace wt::harness::traffic

@@ -1,77 +1,25 @@
 #include "harness/check/traffic/pulsar_tap.h"
 
-#include <absl/strings/escaping.h>
-
 #include <algorithm>
 #include <set>
 
 #include "harness/check/traffic/stored_records.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
-#include "sim/formats/records/pulsar_entry.h"
-#include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/hash.h"
-#include "sim/pulsar/handlers/command_fields.h"
+#include "sim/pulsar/handlers/outcomes.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_publish.h"
-#include "sim/pulsar/wire/frame.h"
 
 namespace wt::harness::traffic {
 namespace {
 
-using pulsar::CommandType;
+using messaging::command_in;
 
-template <class Command>
-Command decoded(const pulsar::Frame& frame) {
-  return protobuf::decode<Command>(frame.command).value_or(Command{});
-}
-
-template <class Metadata>
-WrittenRecord record_of(const Metadata& metadata, const Slice& payload) {
-  WrittenRecord record;
-  record.key = metadata.partition_key;
-  if (record.key && metadata.partition_key_b64_encoded)
-    absl::Base64Unescape(*metadata.partition_key, &*record.key);
-  if (metadata.ordering_key) record.key = std::string(metadata.ordering_key->text());
-  if (!metadata.null_value) record.value = std::string(payload.text());
-  for (const formats::PulsarProperty& property : metadata.properties)
-    record.headers.push_back({property.key, property.value});
-  return record;
-}
-
-// Returns nothing for bytes that a broker would reject.
-std::vector<WrittenRecord> messages_of(const Slice& sent) {
-  const auto message = pulsar::parse_message(sent);
-  if (!message.ok()) return {};
-  const auto entry = formats::read_pulsar_payload(message->entry);
-  if (!entry.ok() || formats::pulsar_fault(entry->metadata)) return {};
-  const formats::MessageMetadata& metadata = entry->metadata;
-  const auto content =
-      formats::decompress_pulsar(metadata.compression, entry->payload, metadata.uncompressed_size);
-  if (!content.ok()) return {};
-  if (!metadata.is_batch()) return {record_of(metadata, *content)};
-  const auto batch = formats::split_pulsar_batch(*content, metadata.message_count());
-  if (!batch.ok()) return {};
-  std::vector<WrittenRecord> records;
-  for (const formats::BatchedMessage& one : *batch) records.push_back(record_of(one.metadata, one.payload));
-  return records;
-}
-
-template <class Command>
-std::uint64_t fingerprint_of_send(const Command& command) {
-  return fold64(mix64(command.producer_id + 1), command.sequence_id);
-}
-
-void note_refusal(std::uint64_t connection, const pulsar::CommandSendError& refusal,
-                  std::vector<ClientRequest>& requests) {
-  const auto send = std::find_if(requests.rbegin(), requests.rend(), [&](const ClientRequest& request) {
-    return request.connection == connection && request.fingerprint == fingerprint_of_send(refusal);
-  });
-  const auto code = static_cast<std::size_t>(refusal.error);
-  if (send == requests.rend() || code >= pulsar::kErrorNames.size()) return;
-  send->error = pulsar::kErrorNames[code];
-  send->handled = true;
+// The producer's id tells the sends of one process apart, whereas a stored entry has only its name.
+std::uint64_t fingerprint_of_send(const messaging::SendId& id) {
+  return fold64(mix64(id.first + 1), id.second);
 }
 
 }  // namespace
@@ -83,110 +31,113 @@ PulsarTap::Endpoint PulsarTap::open(ClientRequest& request, const std::string& t
   return {history_.requests.size(), split ? split->partition : 0};
 }
 
-void PulsarTap::copy_names(const std::map<std::uint64_t, Endpoint>& endpoints, std::uint64_t id,
-                           ClientRequest& to) const {
-  const auto found = endpoints.find(id);
-  if (found == endpoints.end()) return;
-  const ClientRequest& opening = history_.requests[found->second.request];
-  to.topics = opening.topics;
-  to.client_id = opening.client_id;
-  to.group = opening.group;
-}
-
-void PulsarTap::on_command(std::uint64_t connection) {
+void PulsarTap::on_pulsar_arrival(const events::PulsarArrival& event) {
+  const std::uint64_t connection = event.subject.connection;
+  if (!links_.contains(connection) && !simulated_.streams().is_external(connection)) return;
   Link& link = links_[connection];
-  link.is_pulsar = true;
-  for (const Slice& bytes : std::exchange(link.sent, {})) link.inbound.feed(bytes);
-  if (link.inbound.state() != FrameBuffer::State::ready) return;
-  const absl::StatusOr<pulsar::Frame> frame = pulsar::parse_frame(link.inbound.pop());
-  if (!frame.ok()) return;
+  const pulsar::Frame& frame = event.frame;
+  const pulsar::CommandFields& fields = event.subject.command;
   ClientRequest request;
   request.time_ns = simulated_.kernel().now() - simulated_.kernel().epoch();
   request.connection = connection;
   request.pulsar = request.handled = true;
-  const pulsar::CommandInfo* const info = pulsar::find_command(frame->type);
+  const pulsar::CommandInfo* const info = pulsar::find_command(frame.type);
   request.api = info == nullptr ? "UNKNOWN" : info->name;
-  const auto type = static_cast<CommandType>(frame->type);
-  if (type == CommandType::connect) {
-    history_.software[connection] = decoded<pulsar::CommandConnect>(*frame).client_version;
-  } else if (type == CommandType::producer) {
-    const auto command = decoded<pulsar::CommandProducer>(*frame);
-    if (command.user_provided_producer_name) request.client_id = command.producer_name.value_or("");
-    link.producers[command.producer_id] = open(request, command.topic);
-  } else if (type == CommandType::subscribe) {
-    const auto command = decoded<pulsar::CommandSubscribe>(*frame);
-    request.client_id = command.consumer_name.value_or("");
-    request.group = command.subscription;
-    request.is_reader = !command.durable;
-    request.is_exclusive = command.durable && command.sub_type == pulsar::SubscriptionType::exclusive;
-    request.unordered = command.sub_type == pulsar::SubscriptionType::shared;
-    link.consumers[command.consumer_id] = open(request, command.topic);
-  } else if (type == CommandType::send) {
-    const auto command = decoded<pulsar::CommandSend>(*frame);
-    copy_names(link.producers, command.producer_id, request);
-    last_message_ = frame->message;
-    sends_[history_.requests.size()] = frame->message;
-    last_partition_ = request.topics.empty() ? 0 : link.producers.at(command.producer_id).partition;
-    request.fingerprint = fingerprint_of_send(command);
-    request.in_pulsar_transaction = command.txnid_most_bits.has_value() && !request.topics.empty();
-    if (request.in_pulsar_transaction) {
-      const std::string& topic = request.topics.front();
-      transactional_topics_.insert(topic);
-      request.resent = !transactional_sends_
-                            .emplace(pulsar::txn_id_of(command), topic, last_partition_, command.sequence_id)
-                            .second;
-    }
-  } else if (type == CommandType::end_txn) {
-    const bool aborts = decoded<pulsar::CommandEndTxn>(*frame).txn_action == pulsar::TxnAction::abort;
-    request.details = aborts ? ": abort" : ": commit";
-  } else if (type == CommandType::seek) {
-    const auto command = decoded<pulsar::CommandSeek>(*frame);
-    copy_names(link.consumers, command.consumer_id, request);
-    request.wants_earliest = command.message_id ? static_cast<std::int64_t>(command.message_id->ledger_id) < 0
-                                                : command.message_publish_time == 0U;
-  } else if (type == CommandType::flow) {
-    copy_names(link.consumers, decoded<pulsar::CommandFlow>(*frame).consumer_id, request);
-  } else if (type == CommandType::ack) {
-    const auto command = decoded<pulsar::CommandAck>(*frame);
-    copy_names(link.consumers, command.consumer_id, request);
-    request.in_pulsar_transaction = command.txnid_most_bits.has_value();
-    request.wants_receipt = command.request_id.has_value();
-    if (!command.message_id.empty())
-      request.details = ", entry " + std::to_string(command.message_id.back().entry_id);
+  // Returns the partition of the producer or consumer.
+  const auto copy_names = [&](const std::map<std::uint64_t, Endpoint>& endpoints, std::uint64_t id) {
+    const auto found = endpoints.find(id);
+    if (found == endpoints.end()) return 0;
+    const ClientRequest& opening = history_.requests[found->second.request];
+    request.topics = opening.topics;
+    request.client_id = opening.client_id;
+    request.group = opening.group;
+    return found->second.partition;
+  };
+  if (const auto connect = command_in<pulsar::CommandConnect>(frame)) {
+    history_.software[connection] = connect->client_version;
+  } else if (const auto producer = command_in<pulsar::CommandProducer>(frame)) {
+    if (producer->user_provided_producer_name) request.client_id = fields.client_name;
+    link.producers[producer->producer_id] = open(request, fields.topic);
+  } else if (const auto subscribe = command_in<pulsar::CommandSubscribe>(frame)) {
+    request.client_id = fields.client_name;
+    request.group = fields.subscription;
+    request.is_reader = !subscribe->durable;
+    request.is_exclusive = subscribe->durable && subscribe->sub_type == pulsar::SubscriptionType::exclusive;
+    request.unordered = subscribe->sub_type == pulsar::SubscriptionType::shared;
+    link.consumers[subscribe->consumer_id] = open(request, fields.topic);
+  } else if (const auto send = messaging::send_in(frame)) {
+    take_send(*send, frame.message, copy_names(link.producers, send->id.first), request);
+  } else if (const auto end = messaging::transaction_end_in(frame)) {
+    request.details = end->commits ? ": commit" : ": abort";
+  } else if (const auto seek = command_in<pulsar::CommandSeek>(frame)) {
+    copy_names(link.consumers, seek->consumer_id);
+    request.wants_earliest = seek->message_id ? static_cast<std::int64_t>(seek->message_id->ledger_id) < 0
+                                              : seek->message_publish_time == 0U;
+  } else if (const auto flow = command_in<pulsar::CommandFlow>(frame)) {
+    copy_names(link.consumers, flow->consumer_id);
+  } else if (const auto ack = command_in<pulsar::CommandAck>(frame)) {
+    copy_names(link.consumers, ack->consumer_id);
+    request.in_pulsar_transaction = ack->txnid_most_bits.has_value();
+    request.wants_receipt = ack->request_id.has_value();
+    if (!ack->message_id.empty())
+      request.details = ", entry " + std::to_string(ack->message_id.back().entry_id);
   }
   history_.requests.push_back(std::move(request));
 }
 
-void PulsarTap::on_hit() {
-  const std::vector<std::string>& topics = history_.requests.back().topics;
-  if (topics.empty()) return;
-  for (WrittenRecord& record : messages_of(last_message_)) {
-    record.at = {topics.front(), last_partition_, 0};
-    record.request = history_.requests.size() - 1;
-    history_.hit_records.push_back(std::move(record));
-  }
+void PulsarTap::take_send(const messaging::PulsarSend& send, const Slice& message, std::int32_t partition,
+                          ClientRequest& request) {
+  request.fingerprint = fingerprint_of_send(send.id);
+  if (request.topics.empty()) return;
+  sends_[history_.requests.size()] = {partition, message};
+  request.in_pulsar_transaction = !send.transaction.empty();
+  if (!request.in_pulsar_transaction) return;
+  const std::string& topic = request.topics.front();
+  transactional_topics_.insert(topic);
+  request.resent = !transactional_sends_.emplace(send.transaction, topic, partition, send.id.second).second;
 }
 
-void PulsarTap::on_outputs(std::vector<Output>& outputs) {
-  for (const Output& output : outputs) {
-    Link& link = links_[output.connection];
-    if (!link.is_pulsar) continue;
-    for (const Slice& bytes : output.bytes) link.outbound.feed(bytes);
-    while (link.outbound.state() == FrameBuffer::State::ready) {
-      const absl::StatusOr<pulsar::Frame> frame = pulsar::parse_frame(link.outbound.pop());
-      if (frame.ok() && static_cast<CommandType>(frame->type) == CommandType::send_error)
-        note_refusal(output.connection, decoded<pulsar::CommandSendError>(*frame), history_.requests);
-      if (!frame.ok() || static_cast<CommandType>(frame->type) != CommandType::message) continue;
-      const auto message = decoded<pulsar::CommandMessage>(*frame);
-      const auto consumer = link.consumers.find(message.consumer_id);
-      if (consumer == link.consumers.end()) continue;
-      Delivery& delivery = history_.deliveries.emplace_back();
-      delivery.request = consumer->second.request;
-      delivery.at = {history_.requests[delivery.request].topics.front(), consumer->second.partition,
-                     static_cast<std::int64_t>(message.message_id.entry_id)};
-      delivery.time_ns = simulated_.kernel().now() - simulated_.kernel().epoch();
-      delivery.next_request = history_.requests.size();
-    }
+std::vector<WrittenRecord> PulsarTap::records_of(std::size_t send) const {
+  const auto found = sends_.find(send);
+  const auto entry = found == sends_.end() ? std::nullopt : messaging::entry_in(found->second.second);
+  std::vector<WrittenRecord> records;
+  if (!entry) return records;
+  for (messaging::Record& one :
+       messaging::records_in(*entry, {history_.requests[send].topics.front(), found->second.first})) {
+    one.offset = 0;
+    records.emplace_back(written_record(std::move(one))).request = send;
+  }
+  return records;
+}
+
+void PulsarTap::on_hit() {
+  for (WrittenRecord& record : records_of(history_.requests.size() - 1))
+    history_.hit_records.push_back(std::move(record));
+}
+
+void PulsarTap::on_pulsar_response(const events::PulsarResponse& event) {
+  const auto link = links_.find(event.connection);
+  if (link == links_.end() || !simulated_.streams().exists(event.connection)) return;
+  const std::optional<pulsar::Frame> frame = messaging::frame_in(event);
+  if (!frame) return;
+  std::vector<ClientRequest>& requests = history_.requests;
+  if (const auto outcome = messaging::outcome_in(*frame); outcome && outcome->error) {
+    const auto send = std::find_if(requests.rbegin(), requests.rend(), [&](const ClientRequest& request) {
+      return request.connection == event.connection &&
+             request.fingerprint == fingerprint_of_send(outcome->id);
+    });
+    if (send == requests.rend()) return;
+    send->error = pulsar::server_error_name(*outcome->error);
+    send->handled = true;
+  } else if (const auto message = command_in<pulsar::CommandMessage>(*frame)) {
+    const auto consumer = link->second.consumers.find(message->consumer_id);
+    if (consumer == link->second.consumers.end()) return;
+    Delivery& delivery = history_.deliveries.emplace_back();
+    delivery.request = consumer->second.request;
+    delivery.at = {requests[delivery.request].topics.front(), consumer->second.partition,
+                   static_cast<std::int64_t>(message->message_id.entry_id)};
+    delivery.time_ns = simulated_.kernel().now() - simulated_.kernel().epoch();
+    delivery.next_request = requests.size();
   }
 }
 
@@ -197,10 +148,10 @@ void PulsarTap::add_messages(const std::string& topic) {
   std::erase_if(history_.records, [&](const WrittenRecord& record) { return record.at.topic == topic; });
   // A stored message does not name its SEND, so equal ones are matched from the end.
   std::map<std::pair<std::optional<std::string>, std::optional<std::string>>, std::vector<std::size_t>> sends;
-  for (const auto& [index, bytes] : sends_) {
+  for (const auto& [index, message] : sends_) {
     const ClientRequest& send = history_.requests[index];
     if (!send.handled || !send.error.empty() || send.topics != std::vector{topic}) continue;
-    for (const WrittenRecord& sent : messages_of(bytes)) sends[{sent.key, sent.value}].push_back(index);
+    for (const WrittenRecord& sent : records_of(index)) sends[{sent.key, sent.value}].push_back(index);
   }
   for (auto message = stored.records.rbegin(); message != stored.records.rend(); ++message) {
     std::vector<std::size_t>& equal = sends[{message->key, message->value}];

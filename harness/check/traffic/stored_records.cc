@@ -4,6 +4,15 @@
 
 namespace wt::harness::traffic {
 
+WrittenRecord written_record(messaging::Record record) {
+  WrittenRecord written;
+  written.at = {std::move(record.place.first), record.place.second, record.offset};
+  written.key = std::move(record.key);
+  written.value = std::move(record.value);
+  for (auto& [name, value] : record.headers) written.headers.push_back({std::move(name), std::move(value)});
+  return written;
+}
+
 StoredRecords read_stored_records(SimulatedCluster& simulated, const std::string& topic) {
   const json::value response = cluster::parse_answer(
       simulated.execute(json::serialize(json::object{{"do", "read_records"}, {"topic", topic}})));

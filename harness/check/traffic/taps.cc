@@ -9,8 +9,6 @@
 #include "sim/config/values.h"
 #include "sim/controller/configs.h"
 #include "sim/faults/points.h"
-#include "sim/kafka/server/seen_request.h"
-#include "sim/pulsar/handlers/response_faults.h"
 
 namespace wt::harness::traffic {
 namespace {
@@ -32,33 +30,10 @@ void add_loaded_records(SimulatedCluster& simulated, History& history) {
 Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
     : simulated_(simulated), planned_rules_(planned_rules) {
   if (simulated_.cluster().border().is_kop()) foreign_transactions_.emplace(simulated_.kernel(), history_);
-  observation_.emplace(simulated_.kernel().observers(), *this);
-}
-
-void Taps::on_kafka_arrival(const events::KafkaArrival& event) {
-  kafka_.on_request(kafka::seen_request(event.request), event.request.request.body);
-}
-
-void Taps::on_kafka_result(const events::KafkaResult& event) {
-  kafka_.on_result(kafka::seen_header(event.request), event.reply.body);
-}
-
-void Taps::on_kafka_response(const events::KafkaResponse& event) {
-  if (event.reply.kind == kafka::Reply::Kind::answer)
-    kafka_.on_answer(kafka::seen_header(event.request), event.reply.body);
-}
-
-void Taps::on_unsupported_version(const events::UnsupportedVersion& event) {
-  if (const kafka::ApiSpec* const api = kafka::find_api(event.api_key))
-    history_.unsupported_versions[std::string(api->name)] = event.api_version;
-}
-
-void Taps::on_pulsar_arrival(const events::PulsarArrival& event) {
-  pulsar_.on_command(event.subject.connection);
-}
-
-void Taps::on_log_loss(const events::LogLoss& event) {
-  if (!event.has_grown) kafka_.on_loss(event.loss);
+  Observers& observers = simulated_.kernel().observers();
+  observations_.emplace_back(observers, kafka_);
+  observations_.emplace_back(observers, pulsar_);
+  observations_.emplace_back(observers, *this);
 }
 
 // A request passes its fault point in the same step in which a tap sees it or its result.
@@ -82,8 +57,8 @@ void Taps::on_fault_hit(const events::FaultHit& hit) {
 }
 
 History& Taps::stop() {
-  if (!observation_) return history_;
-  observation_.reset();
+  if (observations_.empty()) return history_;
+  observations_.clear();
   Kernel& kernel = simulated_.kernel();
   if (foreign_transactions_) foreign_transactions_->finish();
   foreign_transactions_.reset();

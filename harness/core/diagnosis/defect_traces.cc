@@ -5,8 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/client_defects.h"
 #include "harness/core/diagnosis/mismatches.h"
-#include "harness/core/diagnosis/request_topics.h"
-#include "sim/formats/schema/protobuf.h"
+#include "harness/core/messaging/pulsar_commands.h"
+#include "sim/broker/broker.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/server/rejections.h"
@@ -132,15 +132,14 @@ void DefectTraces::on_kafka_response(const events::KafkaResponse& event) {
 
 // Both watermarks are asked for at once, so the second request has waited behind the first.
 void DefectTraces::follow_watermarks(const kafka::RequestContext& request, kafka::ErrorCode error) {
-  constexpr std::int64_t kEarliestTimestamp = -2;
-  const auto& topics = request.body<kafka::ListOffsetsRequest>().topics;
+  const std::vector<messaging::Lookup> lookups = messaging::lookups_in(request.request.body);
   const auto failed = low_watermarks_.extract(request.connection.id);
-  if (topics.size() != 1 || topics.front().partitions.size() != 1) return;
-  const auto& asked = topics.front().partitions.front();
-  const std::string partition = absl::StrCat(topics.front().name, "-", asked.partition_index);
+  if (lookups.size() != 1) return;
+  const messaging::Lookup& asked = lookups.front();
+  const std::string partition = absl::StrCat(asked.place.first, "-", asked.place.second);
   const std::string client(request.client_id);
   const TimeNs now_ns = cluster_.kernel().now();
-  if (asked.timestamp == kEarliestTimestamp) {
+  if (asked.timestamp == messaging::Lookup::kEarliest) {
     // After some errors the library asks again, and then returns the right offset.
     if (const auto earlier = sentences_.find({"start " + partition, client});
         earlier != sentences_.end() && error == kafka::ErrorCode::kNone &&
@@ -160,22 +159,17 @@ void DefectTraces::follow_watermarks(const kafka::RequestContext& request, kafka
 }
 
 void DefectTraces::follow_first_batches(const kafka::RequestContext& request, const kafka::Reply& reply) {
-  const auto* const response = reply.body.get<kafka::ProduceResponse>();
-  if (response == nullptr) return;
-  for (const auto& answers : response->responses) {
-    for (const auto& answer : answers.partition_responses) {
-      if (answer.error_code == kafka::ErrorCode::kNone || !kafka::is_retriable(answer.error_code)) continue;
-      const std::string name = topic_name_in(request, answers);
-      for (const auto& topic : request.body<kafka::ProduceRequest>().topic_data) {
-        const auto part = std::ranges::find(topic.partition_data, answer.index,
-                                            &kafka::ProduceRequest::PartitionProduceData::index);
-        if (part == topic.partition_data.end() || !part->records || topic_name_in(request, topic) != name)
-          continue;
-        const auto header = formats::parse_batch_header(flatten(*part->records).bytes());
-        if (!header.ok() || !header->has_producer_id() || header->base_sequence != 0) continue;
-        remembered(first_batches_, {absl::StrCat(name, "-", answer.index), header->producer_id}) = {
-            std::string(request.client_id), cluster_.kernel().now(), true, answer.error_code};
-      }
+  const messaging::TopicNames names{&request.broker.image()};
+  for (const messaging::Outcome& outcome : messaging::outcomes_in(reply.body, names)) {
+    if (outcome.error == kafka::ErrorCode::kNone || !kafka::is_retriable(outcome.error)) continue;
+    for (const messaging::Send& send : messaging::sends_in(request.request.body, names)) {
+      if (send.place != outcome.place) continue;
+      const std::vector<messaging::Batch> batches = send.batches();
+      const formats::BatchHeader header = batches.empty() ? formats::BatchHeader() : batches.front().header;
+      if (!header.has_producer_id() || header.base_sequence != 0) continue;
+      remembered(first_batches_,
+                 {absl::StrCat(send.place.first, "-", send.place.second), header.producer_id}) = {
+          std::string(request.client_id), cluster_.kernel().now(), true, outcome.error};
     }
   }
 }
@@ -203,10 +197,8 @@ void DefectTraces::on_append(const events::Append& event) {
 
 void DefectTraces::on_pulsar_setup(const events::PulsarSetup& event) {
   const pulsar::CommandSubject& subject = event.subject;
-  if (subject.command.type == pulsar::CommandType::connect) {
-    const auto connect = protobuf::decode<pulsar::CommandConnect>(event.frame.command);
-    if (connect.ok() && is_pulsar_cpp(connect->client_version))
-      remembered(pulsar_cpp_, subject.connection) = true;
+  if (const auto connect = messaging::command_in<pulsar::CommandConnect>(event.frame)) {
+    if (is_pulsar_cpp(connect->client_version)) remembered(pulsar_cpp_, subject.connection) = true;
   } else if (subject.command.type == pulsar::CommandType::subscribe) {
     sentences_.erase(
         {absl::StrCat("subscribe ", subject.topic, "-", subject.partition), subject.subscription});

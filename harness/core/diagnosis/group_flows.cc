@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/client_defects.h"
-#include "harness/core/diagnosis/request_topics.h"
 #include "harness/core/text/text.h"
+#include "sim/broker/broker.h"
 #include "sim/cluster/member_connections.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/coordinator.h"
@@ -13,9 +13,7 @@
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/group_admin.h"
-#include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
-#include "sim/kafka/wire/messages/transactions.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::harness::diagnosis {
@@ -33,11 +31,7 @@ bool commits_leader_epochs(cluster::Cluster& cluster, const kafka::ConnectionSta
 }  // namespace
 
 GroupFlows::GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history)
-    : cluster_(cluster),
-
-      history_(history),
-      notes_(offsets_text),
-      aborted_(cluster, notes_) {}
+    : cluster_(cluster), history_(history), notes_(offsets_text), aborted_(cluster, notes_) {}
 
 std::string GroupFlows::at(TimeNs time_ns) const {
   return " at " + moment_text(time_ns, cluster_.kernel().epoch());
@@ -115,37 +109,32 @@ void GroupFlows::on_offset_expiry(const events::OffsetExpiry& event) {
       event.offset, cluster_.kernel().now()};
 }
 
-void GroupFlows::add_commits(const kafka::RequestContext& request, const auto& commit,
-                             bool is_transactional) {
+void GroupFlows::add_commits(const kafka::RequestContext& request, const messaging::Commit& commit) {
   std::shared_ptr<kafka::GroupShard> shard;
-  for (const auto& topic : commit.topics) {
-    const std::string name = topic_name_in(request, topic);
-    for (const auto& one : topic.partitions) {
-      const auto found = flows_.find({subject_key(name, one.partition_index), hash_text(commit.group_id)});
-      if (found == flows_.end()) continue;
-      Flow& flow = found->second;
-      CommitRequest asked{one.committed_offset, std::string(request.client_id), cluster_.kernel().now()};
-      asked.received_end = flow.end;
-      asked.is_of_member = commit.generation_id_or_member_epoch >= 0;
-      asked.has_leader_epoch = one.committed_leader_epoch >= 0;
-      asked.is_foreign = !is_transactional && !asked.is_of_member &&
-                         (asked.client != flow.client || !cluster_.streams().exists(flow.connection));
-      asked.is_by_hand = !asked.has_leader_epoch && commits_leader_epochs(cluster_, request.connection);
-      asked.covers_all = asked.offset >= flow.end;
-      // The marker of a transaction may follow the last record.
-      const bool is_near_end =
-          !asked.covers_all && asked.offset >= flow.end - 2 && asked.offset >= flow.first;
-      if (const broker::Partition* const log =
-              is_near_end ? leader_log(cluster_, name, one.partition_index) : nullptr) {
-        asked.covers_all = !may_hold_record(*log, asked.offset, flow.end, Isolation::read_committed);
-        asked.names_last_record = !asked.covers_all && !may_hold_record(*log, asked.offset + 1, flow.end,
-                                                                        Isolation::read_committed);
-      }
-      if (shard == nullptr) shard = cluster::shard_with_group(cluster_, commit.group_id);
-      const kafka::CommittedOffset* const stored =
-          shard == nullptr ? nullptr : shard->offsets().find(commit.group_id, name, one.partition_index);
-      flow.commits.add(std::move(asked), stored == nullptr ? -1 : stored->offset);
+  for (const messaging::Offset& one : commit.offsets) {
+    const auto& [name, partition] = one.place;
+    const auto found = flows_.find({subject_key(name, partition), hash_text(commit.group)});
+    if (found == flows_.end()) continue;
+    Flow& flow = found->second;
+    CommitRequest asked{one.offset, std::string(request.client_id), cluster_.kernel().now()};
+    asked.received_end = flow.end;
+    asked.is_of_member = commit.generation >= 0;
+    asked.has_leader_epoch = one.leader_epoch >= 0;
+    asked.is_foreign = !commit.producer && !asked.is_of_member &&
+                       (asked.client != flow.client || !cluster_.streams().exists(flow.connection));
+    asked.is_by_hand = !asked.has_leader_epoch && commits_leader_epochs(cluster_, request.connection);
+    asked.covers_all = asked.offset >= flow.end;
+    // The marker of a transaction may follow the last record.
+    const bool is_near_end = !asked.covers_all && asked.offset >= flow.end - 2 && asked.offset >= flow.first;
+    if (const broker::Partition* const log = is_near_end ? leader_log(cluster_, name, partition) : nullptr) {
+      asked.covers_all = !may_hold_record(*log, asked.offset, flow.end, Isolation::read_committed);
+      asked.names_last_record =
+          !asked.covers_all && !may_hold_record(*log, asked.offset + 1, flow.end, Isolation::read_committed);
     }
+    if (shard == nullptr) shard = cluster::shard_with_group(cluster_, commit.group);
+    const kafka::CommittedOffset* const stored =
+        shard == nullptr ? nullptr : shard->offsets().find(commit.group, name, partition);
+    flow.commits.add(std::move(asked), stored == nullptr ? -1 : stored->offset);
   }
 }
 
@@ -155,13 +144,10 @@ void GroupFlows::add_assignment(const std::string& group, std::string_view clien
 
 void GroupFlows::on_kafka_request(const events::KafkaRequest& event) {
   const kafka::RequestContext& request = event.request;
-  constexpr std::int64_t kLatestTimestamp = -1;
   if (flows_.empty()) return;
   const schema::AnyMessage& body = request.request.body;
-  if (const auto* const commit = body.get<kafka::OffsetCommitRequest>())
-    return add_commits(request, *commit, false);
-  if (const auto* const commit = body.get<kafka::TxnOffsetCommitRequest>())
-    return add_commits(request, *commit, true);
+  if (const auto commit = messaging::commit_in(body, {&request.broker.image()}))
+    return add_commits(request, *commit);
   if (const auto* const sync = body.get<kafka::SyncGroupRequest>())
     return add_assignment(sync->group_id, request.client_id);
   if (const auto* const beat = body.get<kafka::ConsumerGroupHeartbeatRequest>();
@@ -177,31 +163,25 @@ void GroupFlows::on_kafka_request(const events::KafkaRequest& event) {
         flows_.erase({subject_key(topic.name, one.partition_index), hash_text(removal->group_id)});
     }
   }
-  const auto* const question = body.get<kafka::ListOffsetsRequest>();
-  if (question == nullptr) return;
-  for (const auto& topic : question->topics) {
-    for (const auto& one : topic.partitions) {
-      if (one.timestamp != kLatestTimestamp) continue;
-      remembered(asked_for_end_ns_, {subject_key(topic.name, one.partition_index),
-                                     hash_text(request.client_id)}) = cluster_.kernel().now();
-    }
+  for (const messaging::Lookup& one : messaging::lookups_in(body)) {
+    if (one.timestamp != messaging::Lookup::kLatest) continue;
+    remembered(asked_for_end_ns_, {subject_key(one.place.first, one.place.second),
+                                   hash_text(request.client_id)}) = cluster_.kernel().now();
   }
 }
 
 // A replicated log can lose a commit before the next request would show that it was stored.
 void GroupFlows::on_kafka_response(const events::KafkaResponse& event) {
   if (flows_.empty() || cluster_.replication() == nullptr) return;
-  const auto* const commit = event.request.request.body.get<kafka::OffsetCommitRequest>();
-  const auto shard = commit == nullptr ? nullptr : cluster::shard_with_group(cluster_, commit->group_id);
+  const auto commit = messaging::commit_in(event.request.request.body, {&event.request.broker.image()});
+  const auto shard =
+      !commit || commit->producer ? nullptr : cluster::shard_with_group(cluster_, commit->group);
   if (shard == nullptr) return;
-  for (const auto& topic : commit->topics) {
-    const std::string name = topic_name_in(event.request, topic);
-    for (const auto& one : topic.partitions) {
-      const auto flow = flows_.find({subject_key(name, one.partition_index), hash_text(commit->group_id)});
-      const kafka::CommittedOffset* const stored =
-          shard->offsets().find(commit->group_id, name, one.partition_index);
-      if (flow != flows_.end() && stored != nullptr) flow->second.commits.see(stored->offset);
-    }
+  for (const messaging::Offset& one : commit->offsets) {
+    const auto& [name, partition] = one.place;
+    const auto flow = flows_.find({subject_key(name, partition), hash_text(commit->group)});
+    const kafka::CommittedOffset* const stored = shard->offsets().find(commit->group, name, partition);
+    if (flow != flows_.end() && stored != nullptr) flow->second.commits.see(stored->offset);
   }
 }
 

@@ -15,6 +15,7 @@
 #include "harness/core/diagnosis/flow_notes.h"
 #include "harness/core/diagnosis/log_facts.h"
 #include "harness/core/diagnosis/trouble_history.h"
+#include "harness/core/messaging/kafka_requests.h"
 #include "sim/broker/events.h"
 #include "sim/broker/replicated/oracle.h"
 #include "sim/kafka/events.h"
@@ -102,7 +103,7 @@ class GroupFlows final : public Observer {
   void add_assignment(const std::string& group, std::string_view client);
   std::optional<Lapse> judge_position(Flow& flow, const FetchedPart& read, const broker::Partition& log,
                                       UnnamedEnd unnamed_end) const;
-  void add_commits(const kafka::RequestContext& request, const auto& commit, bool is_transactional);
+  void add_commits(const kafka::RequestContext& request, const messaging::Commit& commit);
   std::string at(TimeNs time_ns) const;
 
   cluster::Cluster& cluster_;

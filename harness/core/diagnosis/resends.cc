@@ -4,9 +4,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/flow_notes.h"
+#include "harness/core/messaging/retry_keys.h"
 #include "harness/core/text/text.h"
 #include "sim/formats/records/pulsar_entry.h"
-#include "sim/formats/records/retry_key.h"
 #include "sim/kernel/refusals.h"
 #include "sim/pulsar/wire/command_types.h"
 
@@ -87,7 +87,8 @@ void Resends::on_append(const events::Append& event) {
                   [&](const auto& one) { return one.second.place.is_displaced_by(leader, entry.header); });
   }
   if (!is_message) return;
-  const Attempt now{formats::retry_key(entry), Placement::of(leader, entry.header), cluster_.kernel().now()};
+  const Attempt now{messaging::retry_key(entry), Placement::of(leader, entry.header),
+                    cluster_.kernel().now()};
   log.appending.push_back(now);
   if (const auto first = log.unreported.find(now.retry_key);
       first != log.unreported.end() && first->second.place.is_in(leader))

@@ -4,10 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "harness/core/diagnosis/request_topics.h"
+#include "harness/core/messaging/retry_keys.h"
 #include "harness/core/text/text.h"
-#include "sim/formats/crc32c.h"
-#include "sim/formats/records/record.h"
+#include "sim/broker/broker.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kernel/refusals.h"
@@ -15,18 +14,8 @@
 namespace wt::harness::diagnosis {
 
 std::uint64_t Retries::Send::first_record() {
-  constexpr std::size_t kMostContent_bytes = std::size_t{16} << 20U;
-  if (content) return *content;
-  content = header.crc;
-  const auto records = formats::BatchRecords::open(batch, header, kMostContent_bytes);
-  if (formats::RecordView first;
-      records.ok() && formats::RecordReader(header, records->bytes()).next(first)) {
-    const auto hash_of = [](const auto& bytes) -> std::uint64_t {
-      return bytes ? fold64(bytes->size(), formats::crc32c(*bytes)) : 0;
-    };
-    content = fold64(fold64(hash_of(first.key), hash_of(first.value)), formats::crc32c(first.header_bytes));
-  }
-  batch = {};
+  if (!content) content = messaging::first_record_hash(batch);
+  batch.bytes = {};
   return *content;
 }
 
@@ -56,55 +45,48 @@ void Retries::on_kafka_arrival(const events::KafkaArrival& event) {
   const kafka::RequestContext& request = event.request;
   const auto* const produce = request.request.body.get<kafka::ProduceRequest>();
   if (produce == nullptr || produce->acks == 0 || produce->transactional_id) return;
-  for (const auto& topic : produce->topic_data) {
-    const std::string name = topic_name_in(request, topic);
-    for (const auto& part : topic.partition_data) {
-      if (!part.records || part.records->empty()) continue;
-      // Most producers are idempotent, which the first piece shows without a copy.
-      auto header = formats::parse_batch_header(part.records->front().bytes());
-      if (header.ok() && header->has_producer_id()) continue;
-      Slice batch = flatten(*part.records);
-      header = formats::parse_batch_header(batch.bytes());
-      if (!header.ok() || header->has_producer_id()) continue;
-      remember(subject_key(name, part.index),
-               {++last_number_, std::string(request.client_id), request.connection.id,
-                request.request.header.correlation_id, cluster_.kernel().now(), *header, std::move(batch)});
-    }
+  for (const messaging::Send& send : messaging::sends_in(request.request.body, {&request.broker.image()})) {
+    if (send.records.empty()) continue;
+    // Most producers are idempotent, which the first piece shows without a copy.
+    const auto header = formats::parse_batch_header(send.records.front().bytes());
+    if (header.ok() && header->has_producer_id()) continue;
+    const std::vector<messaging::Batch> batches = send.batches();
+    if (batches.empty() || batches.front().header.has_producer_id()) continue;
+    remember(subject_key(send.place.first, send.place.second),
+             {++last_number_, std::string(request.client_id), request.connection.id,
+              request.request.header.correlation_id, cluster_.kernel().now(), batches.front()});
   }
 }
 
 void Retries::on_kafka_response(const events::KafkaResponse& event) {
-  const kafka::RequestContext& request = event.request;
-  const auto* const response = sends_.empty() ? nullptr : event.reply.body.get<kafka::ProduceResponse>();
-  if (response == nullptr) return;
-  const auto is_answered = [&request](const Send& one) {
+  if (sends_.empty() || event.reply.body.get<kafka::ProduceResponse>() == nullptr) return;
+  for (const auto& outcome : messaging::outcomes_in(event.reply.body, {&event.request.broker.image()}))
+    settle(event.request, outcome);
+}
+
+void Retries::settle(const kafka::RequestContext& request, const messaging::Outcome& outcome) {
+  const auto sends = sends_.find(subject_key(outcome.place.first, outcome.place.second));
+  if (sends == sends_.end()) return;
+  const auto send = std::ranges::find_if(sends->second, [&request](const Send& one) {
     return one.connection == request.connection.id && one.response == Response::none &&
            one.correlation_id == request.request.header.correlation_id;
-  };
-  for (const auto& topic : response->responses) {
-    const std::string name = topic_name_in(request, topic);
-    for (const auto& part : topic.partition_responses) {
-      const auto sends = sends_.find(subject_key(name, part.index));
-      if (sends == sends_.end()) continue;
-      const auto send = std::ranges::find_if(sends->second, is_answered);
-      if (send == sends->second.end()) continue;
-      send->response_ns = cluster_.kernel().now();
-      send->error = part.error_code;
-      send->response = request.connection.client_left ? Response::too_late : Response::sent;
-      if (send->error != kafka::ErrorCode::kNone) send->response = Response::error;
-      const bool is_received = send->response == Response::sent;
-      const bool may_be_lost = history_.links_hold_back || struck_.contains(send->connection);
-      if (send->retry.offset >= 0 && send->response != Response::error) notes_.mark_answered(send->number);
-      // What looked like its retry was another producer's equal record.
-      if (is_received && send->retry.offset >= 0 && !(send->has_exact_retry && may_be_lost))
-        notes_.withdraw(send->number);
-      if (send->retry.offset >= 0 || (is_received && !may_be_lost)) {
-        sends->second.erase(send);
-        if (sends->second.empty()) sends_.erase(sends);
-      } else {
-        send->first_record();
-      }
-    }
+  });
+  if (send == sends->second.end()) return;
+  send->response_ns = cluster_.kernel().now();
+  send->error = outcome.error;
+  send->response = request.connection.client_left ? Response::too_late : Response::sent;
+  if (send->error != kafka::ErrorCode::kNone) send->response = Response::error;
+  const bool is_received = send->response == Response::sent;
+  const bool may_be_lost = history_.links_hold_back || struck_.contains(send->connection);
+  if (send->retry.offset >= 0 && send->response != Response::error) notes_.mark_answered(send->number);
+  // What looked like its retry was another producer's equal record.
+  if (is_received && send->retry.offset >= 0 && !(send->has_exact_retry && may_be_lost))
+    notes_.withdraw(send->number);
+  if (send->retry.offset >= 0 || (is_received && !may_be_lost)) {
+    sends->second.erase(send);
+    if (sends->second.empty()) sends_.erase(sends);
+  } else {
+    send->first_record();
   }
 }
 
@@ -117,7 +99,7 @@ bool Retries::is_in_doubt(const Send& send) const {
 
 bool Retries::is_retry(Send& earlier, Send& now) const {
   constexpr DurationNs kLatestRebuild_ns = 5 * kMinute_ns;
-  const bool is_exact = earlier.header.base_timestamp == now.header.base_timestamp;
+  const bool is_exact = earlier.batch.header.base_timestamp == now.batch.header.base_timestamp;
   if (earlier.connection == now.connection) {
     // A request that has waited behind the failed one arrives in the instant of the response.
     if (earlier.response != Response::error || (!is_exact && now.time_ns == earlier.response_ns))
@@ -171,8 +153,7 @@ void Retries::on_append(const events::Append& event) {
     const auto header = formats::parse_batch_header(entry.payload.bytes());
     if (!header.ok()) return;
     now = {++last_number_,        std::string(sender.client_id), sender.connection,
-           sender.correlation_id, cluster_.kernel().now(),       *header,
-           entry.payload};
+           sender.correlation_id, cluster_.kernel().now(),       {*header, entry.payload}};
     now.response = Response::sent;
   }
   now.place = Placement::of(leader, entry.header);
@@ -200,7 +181,7 @@ void Retries::compare(Sends& sends, Send& now, const broker::Partition& leader,
     (is_retry(one, now) ? attempts : others).push_back(&one);
   }
   const auto is_exact = [&now](const Send* one) {
-    return one->header.base_timestamp == now.header.base_timestamp;
+    return one->batch.header.base_timestamp == now.batch.header.base_timestamp;
   };
   if (std::ranges::any_of(attempts, is_exact)) std::erase_if(attempts, std::not_fn(is_exact));
   std::ranges::stable_sort(attempts, {}, &Send::number);
@@ -213,7 +194,7 @@ void Retries::compare(Sends& sends, Send& now, const broker::Partition& leader,
   }
   const std::uint64_t first_sent = attempts.empty() ? now.number : attempts.front()->number;
   for (Send* const one : others) {
-    if (one->number > first_sent || one->header.base_timestamp > now.header.base_timestamp ||
+    if (one->number > first_sent || one->batch.header.base_timestamp > now.batch.header.base_timestamp ||
         one->place.is_in(leader) || one->overtakers.size() == kMostConnections)
       continue;
     one->overtakers.try_emplace(now.connection, Overtakers{now.place}).first->second.end =
@@ -236,8 +217,8 @@ void Retries::note_duplicate(const Send& first, std::int64_t other_offset, bool 
   std::string text =
       absl::StrCat(client_text(first.client), " has stored a duplicate in ", leader.identity().name(),
                    ", at the offsets ", low, " and ", high, ": ", cause, ", and enable.idempotence is off.");
-  if (first.header.record_count > 1)
-    absl::StrAppend(&text, " The batch had ", counted(first.header.record_count, "record"), ".");
+  if (first.batch.header.record_count > 1)
+    absl::StrAppend(&text, " The batch had ", counted(first.batch.header.record_count, "record"), ".");
   const bool was_open = first.response == Response::none || first.response == Response::error;
   notes_.add(leader, entry,
              {.writer = first.client,

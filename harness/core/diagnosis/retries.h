@@ -13,6 +13,7 @@
 
 #include "harness/core/diagnosis/trouble_history.h"
 #include "harness/core/diagnosis/write_notes.h"
+#include "harness/core/messaging/kafka_requests.h"
 #include "sim/broker/replicated/oracle.h"
 #include "sim/faults/events.h"
 #include "sim/kafka/events.h"
@@ -54,8 +55,7 @@ class Retries final : public Observer {
     std::uint64_t connection = 0;
     std::int32_t correlation_id = 0;
     TimeNs time_ns = 0;
-    formats::BatchHeader header{};
-    Slice batch{};  // It gives way to `content` when that is needed.
+    messaging::Batch batch{};  // Its bytes give way to `content` when that is needed.
     std::optional<std::uint64_t> content{};
     Response response = Response::none;
     kafka::ErrorCode error = kafka::ErrorCode::kNone;
@@ -74,6 +74,7 @@ class Retries final : public Observer {
     std::int64_t end = 0;
   };
 
+  void settle(const kafka::RequestContext& request, const messaging::Outcome& outcome);
   void remember(std::uint64_t partition, Send send);
   static void drop_displaced(Sends& sends, const broker::Partition& leader,
                              const formats::EntryHeader& entry);

@@ -1,11 +1,12 @@
 #include "harness/core/timeline/request_events.h"
 
+#include <algorithm>
+
 #include "harness/core/text/text.h"
+#include "sim/broker/broker.h"
 #include "sim/cluster/member_connections.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/server/seen_request.h"
-#include "sim/kafka/wire/messages/fetch.h"
-#include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/trace_text.h"
 
 namespace wt::harness::timeline {
@@ -17,40 +18,31 @@ std::string details_of(const schema::AnyMessage& body, schema::Version version) 
 }
 
 // Java's consumer commits at each interval, whether it has moved or not.
-bool repeats_offsets(const cluster::Cluster& cluster, const kafka::OffsetCommitRequest& commit,
-                     const controller::MetadataImage* image) {
-  const auto shard = cluster::shard_with_group(cluster, commit.group_id);
-  const kafka::OffsetStore::Topics* const stored =
-      shard == nullptr ? nullptr : shard->offsets().find(commit.group_id);
-  if (stored == nullptr || image == nullptr) return false;
-  for (const auto& topic : commit.topics) {
-    const controller::TopicState* const by_id = image->topic(topic.topic_id);
-    const auto offsets = stored->find(by_id == nullptr ? topic.name : by_id->name);
-    if (offsets == stored->end()) return false;
-    for (const auto& partition : topic.partitions) {
-      const auto last = offsets->second.find(partition.partition_index);
-      if (last == offsets->second.end() || last->second.offset != partition.committed_offset) return false;
-    }
-  }
-  return true;
+bool repeats_offsets(const cluster::Cluster& cluster, const messaging::Commit& commit) {
+  const auto shard = cluster::shard_with_group(cluster, commit.group);
+  if (shard == nullptr || shard->offsets().find(commit.group) == nullptr) return false;
+  return std::ranges::all_of(commit.offsets, [&](const messaging::Offset& one) {
+    const kafka::CommittedOffset* const last =
+        shard->offsets().find(commit.group, one.place.first, one.place.second);
+    return last != nullptr && last->offset == one.offset;
+  });
+}
+
+messaging::TopicNames names_of(const kafka::RequestContext& request) {
+  return {.image = &request.broker.image(), .spells_unknown_ids = true};
 }
 
 }  // namespace
-
-const controller::MetadataImage* RequestEvents::image_of(std::int32_t broker) const {
-  const broker::Broker* const server = cluster_.broker(broker);
-  return server == nullptr ? nullptr : &server->image();
-}
 
 void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   const kafka::SeenRequest seen = kafka::seen_request(arrival.request);
   const schema::AnyMessage& body = arrival.request.request.body;
   Waiting waiting;
   waiting.number = ++last_number_;
-  waiting.request = describe_request(seen, body, image_of(seen.broker));
-  if (const auto* const commit = body.get<kafka::OffsetCommitRequest>())
-    waiting.request.routine = repeats_offsets(cluster_, *commit, image_of(seen.broker));
-  if (body.get<kafka::FetchRequest>() != nullptr) update_fetch_offsets(body, fetch_offsets_[seen.connection]);
+  waiting.request = describe_request(seen, body, names_of(arrival.request));
+  if (const auto commit = messaging::commit_in(body, names_of(arrival.request)); commit && !commit->producer)
+    waiting.request.routine = repeats_offsets(cluster_, *commit);
+  if (const auto* const fetch = body.get<kafka::FetchRequest>()) positions_[seen.connection].take(*fetch);
   TimelineEvent& event = waiting.event;
   event.kind = TimelineEvent::Kind::request;
   event.time_ns = seen.time_ns;
@@ -65,9 +57,9 @@ void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   if (!waiting.request.routine) event.id = events_.add(event).id;
   if (waiting.request.one_way) return;
   // Clients come and go even if nobody reads the timeline for a week.
-  if (waiting_.size() + fetch_offsets_.size() >= next_sweep_at_) {
+  if (waiting_.size() + positions_.size() >= next_sweep_at_) {
     give_up_lost();
-    next_sweep_at_ = 2 * (waiting_.size() + fetch_offsets_.size()) + 1000;
+    next_sweep_at_ = 2 * (waiting_.size() + positions_.size()) + 1000;
   }
   waiting_.insert_or_assign({seen.connection, seen.correlation_id}, std::move(waiting));
 }
@@ -79,7 +71,7 @@ void RequestEvents::on_kafka_response(const events::KafkaResponse& sent) {
   if (found.empty()) return;
   instances_.on_answer(seen, body);
   const ResponsePhrase response =
-      describe_response(body, found.mapped().request, fetch_offsets_[seen.connection], image_of(seen.broker));
+      describe_response(body, found.mapped().request, positions_[seen.connection], names_of(sent.request));
   TimelineEvent& event = found.mapped().event;
   event.took_ns = seen.time_ns - event.time_ns;
   if (!response.request.empty()) event.what = printable(response.request);
@@ -110,7 +102,7 @@ void RequestEvents::on_fault_hit(const events::FaultHit& event) {
 }
 
 void RequestEvents::give_up_lost() {
-  std::erase_if(fetch_offsets_, [this](const auto& one) { return !cluster_.streams().exists(one.first); });
+  std::erase_if(positions_, [this](const auto& one) { return !cluster_.streams().exists(one.first); });
   for (auto at = waiting_.begin(); at != waiting_.end();) {
     if (cluster_.streams().exists(at->first.first)) {
       ++at;

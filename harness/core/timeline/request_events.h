@@ -37,7 +37,6 @@ class RequestEvents final : public Observer {
   };
   using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
 
-  const controller::MetadataImage* image_of(std::int32_t broker) const;
   void complete(TimelineEvent event);
   void count_routine(TimelineEvent event);
 
@@ -45,7 +44,7 @@ class RequestEvents final : public Observer {
   EventList& events_;
   bool in_full_;
   std::map<RequestId, Waiting> waiting_;
-  std::map<std::uint64_t, FetchOffsets> fetch_offsets_;  // by connection
+  std::map<std::uint64_t, messaging::FetchPositions> positions_;  // by connection
   std::uint64_t last_number_ = 0;
   Instances instances_;
   std::size_t next_sweep_at_ = 1000;  // With so many waiting, the lost ones are looked for.

@@ -4,20 +4,16 @@
 #include <array>
 
 #include "harness/core/text/text.h"
-#include "sim/formats/records/batch_header.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/coordinator.h"
-#include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
-#include "sim/kafka/wire/messages/share_fetch.h"
 #include "sim/kafka/wire/messages/topics.h"
-#include "sim/kafka/wire/messages/transactions.h"
 
 namespace wt::harness::timeline {
 namespace {
@@ -30,24 +26,17 @@ struct Content {
 };
 
 // A fetch returns whole batches, of which the consumer skips what lies before `from`.
-Content content_of(const std::optional<SliceList>& records, std::int64_t from = 0) {
+Content content_of(const std::vector<messaging::Batch>& batches, std::int64_t from = 0) {
   Content content;
-  if (!records) return content;
-  // Most pieces are whole batches, which need no copy.
-  const bool are_whole = std::ranges::all_of(*records, [](const Slice& piece) {
-    return formats::split_batches(piece).end == formats::SplitEnd::kClean;
-  });
-  for (const Slice& piece : are_whole ? *records : SliceList{flatten(*records)}) {
-    for (const Slice& batch : formats::split_batches(piece).batches) {
-      const auto header = formats::parse_batch_header(batch.bytes());
-      if (!header.ok() || header->control()) continue;
-      const std::int64_t first = std::max(header->base_offset, from);
-      const std::int64_t end = header->base_offset + header->last_offset_delta + 1;
-      if (content.first_offset < 0) content.first_offset = first;
-      content.records += first == header->base_offset
-                             ? header->record_count
-                             : std::clamp<std::int64_t>(end - first, 0, header->record_count);
-    }
+  for (const messaging::Batch& batch : batches) {
+    const formats::BatchHeader& header = batch.header;
+    if (header.control()) continue;
+    const std::int64_t first = std::max(header.base_offset, from);
+    const std::int64_t end = header.base_offset + header.last_offset_delta + 1;
+    if (content.first_offset < 0) content.first_offset = first;
+    content.records += first == header.base_offset
+                           ? header.record_count
+                           : std::clamp<std::int64_t>(end - first, 0, header.record_count);
   }
   return content;
 }
@@ -61,16 +50,13 @@ bool is_routine(std::string_view api) {
          std::find(kRoutine.begin(), kRoutine.end(), api) != kRoutine.end();
 }
 
-// Partitions that a produce or fetch names beside the first.
-template <class Topics, class Partitions>
-std::size_t more_partitions(const Topics& topics, Partitions partitions) {
-  std::size_t count = 0;
-  for (const auto& topic : topics) count += (topic.*partitions).size();
-  return count > 1 ? count - 1 : 0;
+// Returns " and 2 more" for 5 things of which 3 are named.
+std::string and_more(std::size_t count, std::size_t named) {
+  return count <= named ? "" : " and " + std::to_string(count - named) + " more";
 }
 
-std::string and_more(std::size_t count) {
-  return count == 0 ? "" : " and " + std::to_string(count) + " more";
+std::string place_text(const messaging::Place& place) {
+  return place.first + "-" + std::to_string(place.second);
 }
 
 // Healthy clients meet these errors whenever they start or rebalance.
@@ -81,47 +67,29 @@ bool is_protocol_step(const schema::AnyMessage& response, ErrorCode code) {
          (code == ErrorCode::kCoordinatorNotAvailable && response.get<FindCoordinatorResponse>() != nullptr);
 }
 
-std::string topic_text(const controller::MetadataImage* image, const std::string& name, const Uuid& id) {
-  const controller::TopicState* const known = name.empty() && image != nullptr ? image->topic(id) : nullptr;
-  if (known != nullptr) return known->name;
-  return name.empty() ? id.text() : name;
-}
-
 // "orders-0 at 3, orders-1 without a commit"
-template <class Topics>
-std::string committed_text(const Topics& topics, const controller::MetadataImage* image) {
+std::string committed_text(const std::vector<messaging::Offset>& offsets) {
   constexpr std::size_t kMostOffsets = 32;
   std::string text;
-  std::size_t count = 0;
-  for (const auto& topic : topics) {
-    std::string name = topic.name;
-    if constexpr (requires { topic.topic_id; }) name = topic_text(image, topic.name, topic.topic_id);
-    for (const auto& one : topic.partitions) {
-      if (++count > kMostOffsets) continue;
-      text +=
-          (count == 1 ? "" : ", ") + name + "-" + std::to_string(one.partition_index) +
-          (one.committed_offset < 0 ? " without a commit" : " at " + std::to_string(one.committed_offset));
-    }
+  for (std::size_t i = 0; i < std::min(offsets.size(), kMostOffsets); ++i) {
+    text += (i == 0 ? "" : ", ") + place_text(offsets[i].place) +
+            (offsets[i].offset < 0 ? " without a commit" : " at " + std::to_string(offsets[i].offset));
   }
-  return text + and_more(count - std::min(count, kMostOffsets));
+  return text + and_more(offsets.size(), kMostOffsets);
 }
 
 // What a response says about each partition that has news, so that no outcome stands beside another's name.
 class PartitionNews {
  public:
-  explicit PartitionNews(const controller::MetadataImage* image) : image_(image) {}
-
-  void add(const std::string& topic, const Uuid& topic_id, std::int32_t index, ErrorCode code,
-           const std::string& text) {
-    const std::string name = topic_text(image_, topic, topic_id);
+  void add(const messaging::Place& place, ErrorCode code, const std::string& text) {
     const bool failed = code != ErrorCode::kNone;
     // Errors come first, because only the first few partitions are named.
-    items_.emplace(failed ? items_.begin() + errors_++ : items_.end(), name + "-" + std::to_string(index),
+    items_.emplace(failed ? items_.begin() + errors_++ : items_.end(), place_text(place),
                    failed ? std::string(error_name(code)) : text);
   }
   bool empty() const noexcept { return items_.empty(); }
   // "orders-1 and 2 more"
-  std::string partitions() const { return items_.front().first + and_more(items_.size() - 1); }
+  std::string partitions() const { return items_.front().first + and_more(items_.size(), 1); }
   ResponsePhrase phrase() const {
     constexpr std::size_t kMostNamed = 3;
     if (items_.size() == 1) return {items_.front().second, errors_ > 0};
@@ -129,26 +97,21 @@ class PartitionNews {
     std::string text;
     for (std::size_t i = 0; i < named; ++i)
       text += (i == 0 ? "" : "; ") + items_[i].second + " in " + items_[i].first;
-    return {text + and_more(items_.size() - named), errors_ > 0};
+    return {text + and_more(items_.size(), named), errors_ > 0};
   }
 
  private:
-  const controller::MetadataImage* image_;
   std::vector<std::pair<std::string, std::string>> items_;
   std::ptrdiff_t errors_ = 0;
 };
 
-ResponsePhrase produced(const ProduceResponse& response, const RequestPhrase& request, PartitionNews& news) {
-  const bool is_single =
-      more_partitions(response.responses, &ProduceResponse::TopicProduceResponse::partition_responses) == 0;
-  for (const auto& topic : response.responses) {
-    for (const auto& partition : topic.partition_responses) {
-      const std::int64_t base = partition.base_offset;
-      news.add(topic.name, topic.topic_id, partition.index, partition.error_code,
-               base < 0    ? ""
-               : is_single ? offsets_text(base, request.records)
-                           : "from " + offsets_text(base, 1));
-    }
+ResponsePhrase produced(const std::vector<messaging::Outcome>& outcomes, const RequestPhrase& request) {
+  PartitionNews news;
+  for (const messaging::Outcome& one : outcomes) {
+    news.add(one.place, one.error,
+             one.offset < 0         ? ""
+             : outcomes.size() == 1 ? offsets_text(one.offset, request.records)
+                                    : "from " + offsets_text(one.offset, 1));
   }
   return news.phrase();
 }
@@ -157,52 +120,37 @@ std::string content_text(const Content& content) {
   return counted(content.records, "record") + " from " + offsets_text(content.first_offset, 1);
 }
 
-ResponsePhrase fetched(const FetchResponse& response, const FetchOffsets& offsets, PartitionNews& news) {
-  for (const auto& topic : response.responses) {
-    for (const auto& partition : topic.partitions) {
-      const auto from =
-          offsets.find({topic_text(nullptr, topic.topic, topic.topic_id), partition.partition_index});
-      const Content content = content_of(partition.records, from == offsets.end() ? 0 : from->second);
-      if (content.records > 0 || partition.error_code != ErrorCode::kNone)
-        news.add(topic.topic, topic.topic_id, partition.partition_index, partition.error_code,
-                 content_text(content));
-    }
+ResponsePhrase fetched(const std::vector<messaging::Delivery>& deliveries,
+                       const messaging::FetchPositions::Partitions& asked) {
+  PartitionNews news;
+  for (const messaging::Delivery& one : deliveries) {
+    const Content content = content_of(one.batches, one.from);
+    if (content.records > 0 || one.error != ErrorCode::kNone)
+      news.add(one.place, one.error, content_text(content));
   }
-  if (news.empty())
-    return {
-        offsets.size() == 1 ? "no records from " + offsets_text(offsets.begin()->second, 1) : "no records",
-        false, true};
+  if (news.empty() && asked.size() == 1)
+    return {"no records from " + offsets_text(asked.begin()->second.fetch_offset, 1), false, true};
+  if (news.empty()) return {"no records", false, true};
   ResponsePhrase out = news.phrase();
   out.request = "Fetch " + news.partitions();
   return out;
 }
 
-bool acknowledges(const ShareFetchRequest& request) {
-  return std::ranges::any_of(request.topics, [](const ShareFetchRequest::FetchTopic& topic) {
-    return std::ranges::any_of(topic.partitions, [](const ShareFetchRequest::FetchPartition& partition) {
-      return !partition.acknowledgement_batches.empty();
-    });
-  });
-}
-
 // "3 records from offset 4, delivery 2"
-ResponsePhrase acquired(const ShareFetchResponse& response, const RequestPhrase& request,
-                        PartitionNews& news) {
-  for (const auto& topic : response.responses) {
-    for (const auto& partition : topic.partitions) {
-      Content content;
-      std::int16_t delivery = 0;
-      for (const auto& range : partition.acquired_records) {
-        if (content.first_offset < 0) content.first_offset = range.first_offset;
-        content.records += range.last_offset - range.first_offset + 1;
-        delivery = std::max(delivery, range.delivery_count);
-      }
-      const ErrorCode code =
-          partition.error_code != ErrorCode::kNone ? partition.error_code : partition.acknowledge_error_code;
-      if (content.records == 0 && code == ErrorCode::kNone) continue;
-      news.add("", topic.topic_id, partition.partition_index, code,
-               content_text(content) + (delivery > 1 ? ", delivery " + std::to_string(delivery) : ""));
+ResponsePhrase acquired(const std::vector<messaging::Delivery>& deliveries, const RequestPhrase& request) {
+  PartitionNews news;
+  for (const messaging::Delivery& one : deliveries) {
+    if (!one.acquired) continue;
+    Content content;
+    std::int16_t delivery = 0;
+    for (const auto& range : *one.acquired) {
+      if (content.first_offset < 0) content.first_offset = range.first_offset;
+      content.records += range.last_offset - range.first_offset + 1;
+      delivery = std::max(delivery, range.delivery_count);
     }
+    if (content.records == 0 && one.error == ErrorCode::kNone) continue;
+    news.add(one.place, one.error,
+             content_text(content) + (delivery > 1 ? ", delivery " + std::to_string(delivery) : ""));
   }
   if (news.empty()) return {"no records", false, request.routine};
   ResponsePhrase out = news.phrase();
@@ -213,39 +161,21 @@ ResponsePhrase acquired(const ShareFetchResponse& response, const RequestPhrase&
 ResponsePhrase synced(const SyncGroupResponse& response) {
   const auto assignment = response.assignment.empty() ? std::nullopt : parse_assignment(response.assignment);
   if (!assignment) return {};
+  constexpr std::size_t kMostListed = 4;
   std::string text;
-  std::size_t listed = 0;
-  std::size_t more = 0;
+  std::size_t count = 0;
   for (const ConsumerProtocolTopic& topic : assignment->assigned_partitions) {
     for (const std::int32_t number : topic.partitions) {
-      if (++listed > 4) {
-        ++more;
-        continue;
-      }
-      text += (text.empty() ? "" : ", ") + topic.topic + "-" + std::to_string(number);
+      if (++count <= kMostListed) text += (text.empty() ? "" : ", ") + place_text({topic.topic, number});
     }
   }
-  return {text.empty() ? "no partition" : text + and_more(more)};
+  return {text.empty() ? "no partition" : text + and_more(count, kMostListed)};
 }
 
 }  // namespace
 
-void update_fetch_offsets(const schema::AnyMessage& request, FetchOffsets& offsets) {
-  constexpr std::size_t kMostPartitions = 100'000;
-  const auto& fetch = *request.get<FetchRequest>();
-  if (fetch.session_epoch <= 0 || offsets.size() > kMostPartitions) offsets.clear();
-  for (const auto& topic : fetch.forgotten_topics_data) {
-    for (const std::int32_t partition : topic.partitions)
-      offsets.erase({topic_text(nullptr, topic.topic, topic.topic_id), partition});
-  }
-  for (const auto& topic : fetch.topics) {
-    for (const auto& one : topic.partitions)
-      offsets[{topic_text(nullptr, topic.topic, topic.topic_id), one.partition}] = one.fetch_offset;
-  }
-}
-
 RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage& body,
-                               const controller::MetadataImage* image) {
+                               const messaging::TopicNames& names) {
   const ApiSpec* const api = find_api(seen.api_key);
   RequestPhrase out;
   std::string offsets;
@@ -255,24 +185,19 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   if (!seen.topic.empty()) out.text += " " + seen.topic;
   if (!seen.topic.empty() && seen.partition >= 0) out.text += "-" + std::to_string(seen.partition);
   if (const auto* produce = body.get<ProduceRequest>()) {
-    for (const auto& topic : produce->topic_data) {
-      for (const auto& partition : topic.partition_data) out.records += content_of(partition.records).records;
-    }
-    out.text +=
-        and_more(more_partitions(produce->topic_data, &ProduceRequest::TopicProduceData::partition_data));
-    out.text += ", " + counted(out.records, "record");
+    const std::vector<messaging::Send> sends = messaging::sends_in(body, names);
+    for (const messaging::Send& send : sends) out.records += content_of(send.batches()).records;
+    out.text += and_more(sends.size(), 1) + ", " + counted(out.records, "record");
     out.one_way = produce->acks == 0;
   } else if (const auto* fetch = body.get<FetchRequest>()) {
-    out.text += and_more(more_partitions(fetch->topics, &FetchRequest::FetchTopic::partitions));
-  } else if (const auto* share_fetch = body.get<ShareFetchRequest>()) {
-    out.routine = !acknowledges(*share_fetch);
-  } else if (const auto* commit = body.get<OffsetCommitRequest>();
-             commit != nullptr && !commit->topics.empty() && !commit->topics[0].partitions.empty()) {
-    out.text += " at " + std::to_string(commit->topics[0].partitions[0].committed_offset);
-    if (commit->topics.size() > 1 || commit->topics[0].partitions.size() > 1)
-      offsets = committed_text(commit->topics, image);
-  } else if (const auto* pending = body.get<TxnOffsetCommitRequest>()) {
-    offsets = committed_text(pending->topics, image);
+    std::size_t count = 0;
+    for (const auto& topic : fetch->topics) count += topic.partitions.size();
+    out.text += and_more(count, 1);
+  } else if (const auto share = messaging::share_commit_in(body, names)) {
+    out.routine = body.get<ShareFetchRequest>() != nullptr && !share->acknowledges();
+  } else if (const auto commit = messaging::commit_in(body, names); commit && !commit->offsets.empty()) {
+    if (!commit->producer) out.text += " at " + std::to_string(commit->offsets.front().offset);
+    if (commit->producer || commit->offsets.size() > 1) offsets = committed_text(commit->offsets);
   }
   if (!seen.group.empty()) out.text += " of group " + seen.group;
   if (!seen.transactional_id.empty()) out.text += " of transaction " + seen.transactional_id;
@@ -280,20 +205,20 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   if (const auto* leave = body.get<LeaveGroupRequest>();
       leave != nullptr && !leave->members.empty() && leave->members[0].reason)
     out.text += " (" + shortened(*leave->members[0].reason, 80) + ")";
-  if (const auto* end = body.get<EndTxnRequest>()) out.text += end->committed ? ": commit" : ": abort";
+  if (const auto end = messaging::transaction_end_in(body)) out.text += end->commits ? ": commit" : ": abort";
   return out;
 }
 
 ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request,
-                                 const FetchOffsets& offsets, const controller::MetadataImage* image) {
-  PartitionNews news(image);
-  if (const auto* produce = body.get<ProduceResponse>()) return produced(*produce, request, news);
+                                 const messaging::FetchPositions& positions,
+                                 const messaging::TopicNames& names) {
+  if (body.get<ProduceResponse>() != nullptr) return produced(messaging::outcomes_in(body, names), request);
   if (const auto* fetch = body.get<FetchResponse>();
       fetch != nullptr && fetch->error_code == ErrorCode::kNone)
-    return fetched(*fetch, offsets, news);
+    return fetched(messaging::deliveries_in(body, positions, names), positions.all());
   if (const auto* fetch = body.get<ShareFetchResponse>();
       fetch != nullptr && fetch->error_code == ErrorCode::kNone)
-    return acquired(*fetch, request, news);
+    return acquired(messaging::deliveries_in(body, positions, names), request);
   const ErrorCode code = first_error(body.table(), body.object());
   if (code != ErrorCode::kNone) return {std::string(error_name(code)), !is_protocol_step(body, code), false};
   ResponsePhrase out;
@@ -301,8 +226,9 @@ ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPh
     out.text = "generation " + std::to_string(join->generation_id);
   if (const auto* sync = body.get<SyncGroupResponse>()) out = synced(*sync);
   if (const auto* committed = body.get<OffsetFetchResponse>()) {
-    out.text = committed->groups.empty() ? committed_text(committed->topics, image)
-                                         : committed_text(committed->groups[0].topics, image);
+    out.text =
+        committed_text(committed->groups.empty() ? messaging::offsets_in(committed->topics, names)
+                                                 : messaging::offsets_in(committed->groups[0].topics, names));
   }
   if (const auto* listed = body.get<ListOffsetsResponse>();
       listed != nullptr && listed->topics.size() == 1 && listed->topics[0].partitions.size() == 1)

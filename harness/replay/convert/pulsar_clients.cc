@@ -1,13 +1,10 @@
 // Tells the instances of real Pulsar clients apart, and turns their commands into actions.
-#include <absl/strings/escaping.h>
-
 #include <algorithm>
 #include <array>
 
+#include "harness/core/messaging/pulsar_commands.h"
 #include "harness/replay/convert/draft.h"
-#include "sim/clients/pulsar_messages.h"
 #include "sim/cluster/pulsar_json.h"
-#include "sim/formats/schema/protobuf.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/handlers/outcomes.h"
@@ -22,21 +19,10 @@
 namespace wt::harness::convert {
 namespace {
 
+using messaging::command_in;
+using messaging::has_bit;
 using pulsar::CommandSubject;
 using pulsar::CommandType;
-
-template <class Command>
-std::optional<Command> command_in(const pulsar::Frame& frame) {
-  if (static_cast<CommandType>(frame.type) != pulsar::type_of_command<Command>()) return std::nullopt;
-  auto command = protobuf::decode<Command>(frame.command);
-  return command.ok() ? std::optional(*std::move(command)) : std::nullopt;
-}
-
-Record record_of_message(const clients::Received& message, const Place& place) {
-  Record record{.place = place, .key = message.key, .value = message.value, .headers = message.headers};
-  if (message.key && record.key && message.key_is_base64) absl::Base64Unescape(*message.key, &*record.key);
-  return record;
-}
 
 // A simulated client gives up at these, whereas it retries the other errors.
 bool ends_start(pulsar::ServerError error) {
@@ -47,12 +33,6 @@ bool ends_start(pulsar::ServerError error) {
       ServerError::not_allowed,     ServerError::topic_terminated,
       ServerError::topic_not_found, ServerError::producer_blocked_quota_exception};
   return std::ranges::count(kErrors, error) > 0;
-}
-
-// An `ack_set` has a bit for each message of a batch that is not acknowledged.
-bool has_bit(const std::vector<std::int64_t>& bits, std::size_t index) {
-  return index / 64 < bits.size() &&
-         ((static_cast<std::uint64_t>(bits[index / 64]) >> (index % 64)) & 1) != 0;
 }
 
 class PulsarClients final : public Observer {
@@ -71,7 +51,7 @@ class PulsarClients final : public Observer {
       ask_to_consume(subject, *subscribe);
     } else if (const auto schema = command_in<pulsar::CommandGetOrCreateSchema>(frame)) {
       ask_for_schema(subject, *schema);
-    } else if (const auto send = command_in<pulsar::CommandSend>(frame)) {
+    } else if (const auto send = messaging::send_in(frame)) {
       begin_send(connection, *send, frame);
     } else if (const auto ack = command_in<pulsar::CommandAck>(frame)) {
       acknowledge(connection, *ack);
@@ -79,8 +59,8 @@ class PulsarClients final : public Observer {
       ask_again(connection, *again);
     } else if (const auto begin = command_in<pulsar::CommandNewTxn>(frame)) {
       transaction_timeout_ms_ = begin->txn_ttl_millis;
-    } else if (const auto end = command_in<pulsar::CommandEndTxn>(frame)) {
-      begin_end(connection, *end);
+    } else if (const auto end = messaging::transaction_end_in(frame)) {
+      begin_end({connection, subject.command.request_id.value_or(0)}, *end);
     } else if (type == CommandType::seek || type == CommandType::unsubscribe) {
       draft_.note_untranslated(std::string(pulsar::find_command(frame.type)->name) +
                                " commands are left out.");
@@ -92,9 +72,8 @@ class PulsarClients final : public Observer {
   void on_pulsar_response(const events::PulsarResponse& event) override {
     const std::uint64_t connection = event.connection;
     if (!draft_.is_real(connection)) return;
-    const StatusOr<pulsar::Frame> frame =
-        pulsar::parse_frame(flatten(event.frame).from(sizeof(std::uint32_t)));
-    if (!frame.ok()) return;
+    const std::optional<pulsar::Frame> frame = messaging::frame_in(event);
+    if (!frame) return;
     if (const auto ready = command_in<pulsar::CommandProducerSuccess>(*frame)) {
       if (ready->producer_ready) start(connection, ready->request_id, producers_, ready->topic_epoch);
     } else if (const auto success = command_in<pulsar::CommandSuccess>(*frame)) {
@@ -105,13 +84,8 @@ class PulsarClients final : public Observer {
       see_refusal(*frame);
     } else if (const auto schema = command_in<pulsar::CommandGetOrCreateSchemaResponse>(*frame)) {
       add_schema(connection, *schema);
-    } else if (const auto receipt = command_in<pulsar::CommandSendReceipt>(*frame)) {
-      const auto send = sends_.extract({{connection, receipt->producer_id}, receipt->sequence_id});
-      const bool is_duplicate = receipt->message_id && receipt->message_id->entry_id == UINT64_MAX;
-      if (send) is_duplicate ? draft_.refuse(send.mapped(), "") : draft_.confirm(send.mapped());
-    } else if (const auto failure = command_in<pulsar::CommandSendError>(*frame)) {
-      if (const auto send = sends_.extract({{connection, failure->producer_id}, failure->sequence_id}))
-        draft_.refuse(send.mapped(), pulsar::server_error_name(failure->error));
+    } else if (const auto outcome = messaging::outcome_in(*frame)) {
+      end_send(connection, *outcome);
     } else if (const auto message = command_in<pulsar::CommandMessage>(*frame)) {
       add_poll(connection, *message, *frame);
     } else if (const auto ended = command_in<pulsar::CommandEndTxnResponse>(*frame)) {
@@ -150,10 +124,8 @@ class PulsarClients final : public Observer {
 
   // Returns them by their index in the batch.
   std::map<std::size_t, Record> messages_in(const pulsar::Frame& frame, const Place& place) {
-    const auto message = pulsar::parse_message(frame.message);
-    if (!message.ok()) return {};
-    const auto entry = formats::read_pulsar_payload(message->entry);
-    if (!entry.ok() || formats::pulsar_fault(entry->metadata)) return {};
+    const auto entry = messaging::entry_in(frame.message);
+    if (!entry) return {};
     const formats::MessageMetadata& metadata = entry->metadata;
     if (metadata.deliver_at_time)
       draft_.note_untranslated("Delayed Pulsar messages are sent without their delay.");
@@ -161,10 +133,7 @@ class PulsarClients final : public Observer {
       draft_.note_untranslated("Chunked and encrypted Pulsar messages are left out.");
       return {};
     }
-    std::map<std::size_t, Record> records;
-    for (const clients::Received& one : clients::unpack_messages(*entry))
-      records[static_cast<std::size_t>(std::max(one.batch_index, 0))] = record_of_message(one, place);
-    return records;
+    return messaging::messages_in(*entry, place);
   }
 
   void take_schema(const pulsar::Schema& schema, Client& client) {
@@ -290,10 +259,8 @@ class PulsarClients final : public Observer {
     return closed.mapped().client;
   }
 
-  template <class Command>
-  std::string join_transaction(const Command& command, std::size_t client) {
-    if (!command.txnid_most_bits) return "";
-    std::string id = pulsar::txn_id_of(command).text();
+  std::string join_transaction(const std::string& id, std::size_t client) {
+    if (id.empty()) return "";
     draft_.client(client).options["transaction_timeout_ms"] = transaction_timeout_ms_;
     participants_[id].insert(client);
     if (participants_[id].size() > 1)
@@ -301,25 +268,28 @@ class PulsarClients final : public Observer {
           "A Pulsar transaction of several producers and consumers becomes one for each of them.");
     return id;
   }
-  void begin_end(ConnectionId connection, const pulsar::CommandEndTxn& command) {
-    const std::string id = pulsar::txn_id_of(command).text();
-    const bool aborts = command.txn_action == pulsar::TxnAction::abort;
-    for (const std::size_t client : participants_[id]) {
-      Action end{.kind = Action::Kind::end_transaction, .client = client, .transaction = id};
-      end.call["do"] = aborts ? "abort_transaction" : "commit_transaction";
-      ends_.emplace(Id(connection, command.request_id), draft_.begin(std::move(end), connection));
+  void begin_end(const Id& request, const messaging::TransactionEnd& asked) {
+    for (const std::size_t client : participants_[asked.transaction]) {
+      Action end{.kind = Action::Kind::end_transaction, .client = client, .transaction = asked.transaction};
+      end.call["do"] = asked.commits ? "commit_transaction" : "abort_transaction";
+      ends_.emplace(request, draft_.begin(std::move(end), request.first));
     }
   }
-  void begin_send(ConnectionId connection, const pulsar::CommandSend& command, const pulsar::Frame& frame) {
-    const auto link = producers_.find({connection, command.producer_id});
+  void begin_send(ConnectionId connection, const messaging::PulsarSend& sent, const pulsar::Frame& frame) {
+    const auto link = producers_.find({connection, sent.id.first});
     if (link == producers_.end()) return;
     Action send{.kind = Action::Kind::send,
                 .client = link->second.client,
                 .place = link->second.place,
-                .transaction = join_transaction(command, link->second.client)};
+                .transaction = join_transaction(sent.transaction, link->second.client)};
     for (auto& [index, record] : messages_in(frame, send.place)) send.records.push_back(std::move(record));
-    if (!send.records.empty())
-      sends_[{link->first, command.sequence_id}] = draft_.begin(std::move(send), connection);
+    if (!send.records.empty()) sends_[{connection, sent.id}] = draft_.begin(std::move(send), connection);
+  }
+  void end_send(ConnectionId connection, const messaging::PulsarOutcome& outcome) {
+    const auto send = sends_.extract({connection, outcome.id});
+    if (!send) return;
+    if (outcome.error) return draft_.refuse(send.mapped(), pulsar::server_error_name(*outcome.error));
+    outcome.is_duplicate ? draft_.refuse(send.mapped(), "") : draft_.confirm(send.mapped());
   }
   void add_poll(ConnectionId connection, const pulsar::CommandMessage& command, const pulsar::Frame& frame) {
     const auto link = consumers_.find({connection, command.consumer_id});
@@ -347,10 +317,11 @@ class PulsarClients final : public Observer {
   void acknowledge(ConnectionId connection, const pulsar::CommandAck& command) {
     const auto link = consumers_.find({connection, command.consumer_id});
     if (link == consumers_.end()) return;
+    const std::string transaction = command.txnid_most_bits ? pulsar::txn_id_of(command).text() : "";
     Action ack{.kind = Action::Kind::acknowledge,
                .client = link->second.client,
                .call = {{"do", "acknowledge"}},
-               .transaction = join_transaction(command, link->second.client)};
+               .transaction = join_transaction(transaction, link->second.client)};
     for (const pulsar::MessageId& id : command.message_id)
       take(link->second, id, command.ack_type == pulsar::AckType::cumulative, ack.records);
     if (!ack.records.empty()) draft_.add(std::move(ack));
@@ -374,9 +345,9 @@ class PulsarClients final : public Observer {
   std::map<Id, Opening> openings_;
   std::map<Id, Link> producers_;
   std::map<Id, Link> consumers_;
-  std::map<std::string, std::size_t> latest_;                // By options and name.
-  std::map<std::pair<Id, std::uint64_t>, ActionRef> sends_;  // By producer and sequence id.
-  std::set<std::string> refused_;                            // By options, name and error.
+  std::map<std::string, std::size_t> latest_;  // By options and name.
+  std::map<std::pair<ConnectionId, messaging::SendId>, ActionRef> sends_;
+  std::set<std::string> refused_;  // By options, name and error.
   std::multimap<Id, ActionRef> ends_;
   std::map<std::string, std::set<std::size_t>> participants_;  // By transaction.
   std::uint64_t transaction_timeout_ms_ = 0;                   // Of the latest transaction.

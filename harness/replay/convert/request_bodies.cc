@@ -10,8 +10,6 @@
 namespace wt::harness::convert {
 namespace {
 
-constexpr std::size_t kLargestBatchInWords_bytes = std::size_t{64} << 20;
-
 void put_content(json::object& to, const std::string& name, std::span<const std::uint8_t> content) {
   cluster::put_text_or_base64(to, name, cluster::BytesIn::raw_body,
                               std::string(content.begin(), content.end()));
@@ -39,7 +37,7 @@ std::optional<json::object> batch_in_words(const Slice& bytes) {
   const auto header = formats::parse_batch_header(bytes.bytes());
   if (!header.ok() || header->control() || header->crc != formats::compute_batch_crc(bytes.bytes()))
     return std::nullopt;
-  const auto content = formats::BatchRecords::open(bytes, *header, kLargestBatchInWords_bytes);
+  const auto content = formats::BatchRecords::open(bytes, *header, messaging::kMostUnpacked_bytes);
   if (!content.ok()) return std::nullopt;
   json::array values;
   formats::RecordReader reader(*header, content->bytes());
@@ -95,13 +93,13 @@ void erase_defaults(json::object& fields, const schema::Table& table, schema::Ve
   }
 }
 
-void add_partition(kafka::FetchRequest& to, const std::string& topic, const Uuid& id,
-                   const kafka::FetchRequest::FetchPartition& partition) {
+void add_partition(kafka::FetchRequest& to, const messaging::FetchPositions::Partitions::value_type& asked) {
+  const auto& [topic, id, index] = asked.first;
   if (to.topics.empty() || to.topics.back().topic != topic || to.topics.back().topic_id != id) {
     to.topics.emplace_back().topic = topic;
     to.topics.back().topic_id = id;
   }
-  to.topics.back().partitions.push_back(partition);
+  to.topics.back().partitions.push_back(asked.second);
 }
 
 }  // namespace
@@ -121,14 +119,7 @@ json::object readable_body(const schema::Table& table, const void* object, schem
 }
 
 void FetchSession::take(const kafka::FetchRequest& request) {
-  if (request.session_epoch <= 0) partitions_.clear();
-  for (const auto& topic : request.forgotten_topics_data) {
-    for (const std::int32_t partition : topic.partitions)
-      partitions_.erase({topic.topic, topic.topic_id, partition});
-  }
-  for (const auto& topic : request.topics) {
-    for (const auto& one : topic.partitions) partitions_[{topic.topic, topic.topic_id, one.partition}] = one;
-  }
+  positions_.take(request);
   latest_ = request;
   latest_.session_id = 0;
   latest_.session_epoch = -1;
@@ -138,8 +129,7 @@ void FetchSession::take(const kafka::FetchRequest& request) {
 
 kafka::FetchRequest FetchSession::whole() const {
   kafka::FetchRequest request = latest_;
-  for (const auto& [key, partition] : partitions_)
-    add_partition(request, std::get<0>(key), std::get<1>(key), partition);
+  for (const auto& asked : positions_.all()) add_partition(request, asked);
   return request;
 }
 
@@ -147,13 +137,11 @@ kafka::FetchRequest FetchSession::narrowed_to(kafka::FetchResponse& response) co
   kafka::FetchRequest request = latest_;
   for (auto& topic : response.responses) {
     std::erase_if(topic.partitions, [&](const kafka::FetchResponse::PartitionData& data) {
-      // A response may have both the name and the id of a topic, and a request has one of them.
-      auto asked = partitions_.find({topic.topic, Uuid(), data.partition_index});
-      if (asked == partitions_.end()) asked = partitions_.find({"", topic.topic_id, data.partition_index});
+      const auto* const asked = positions_.find(topic, data.partition_index);
       const bool is_empty =
           data.error_code == kafka::ErrorCode::kNone && total_size(data.records.value_or(SliceList())) == 0;
-      if (is_empty || asked == partitions_.end()) return true;
-      add_partition(request, std::get<0>(asked->first), std::get<1>(asked->first), asked->second);
+      if (is_empty || asked == nullptr) return true;
+      add_partition(request, *asked);
       return false;
     });
   }

@@ -1,12 +1,9 @@
 // Kafka requests as the bodies of raw steps.
 #pragma once
 
-#include <map>
-#include <tuple>
-
+#include "harness/core/messaging/kafka_requests.h"
 #include "harness/replay/convert/transcript.h"
 #include "sim/formats/schema/schema.h"
-#include "sim/kafka/wire/messages/fetch.h"
 
 namespace wt::harness::convert {
 
@@ -27,10 +24,8 @@ class FetchSession {
   kafka::FetchRequest narrowed_to(kafka::FetchResponse& response) const;
 
  private:
-  using Key = std::tuple<std::string, Uuid, std::int32_t>;
-
   kafka::FetchRequest latest_;
-  std::map<Key, kafka::FetchRequest::FetchPartition> partitions_;
+  messaging::FetchPositions positions_;
 };
 
 }  // namespace wt::harness::convert

@@ -4,6 +4,7 @@
 
 #include "sim/cluster/transactions.h"
 #include "sim/formats/schema/schema_text.h"
+#include "sim/kafka/server/context.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/offsets.h"
@@ -63,10 +64,11 @@ bool Survivors::take_request(const kafka::SeenRequest& seen, const schema::AnyMe
   return true;
 }
 
-void Survivors::on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
-  const auto request = requests_.extract(seen.connection);
+void Survivors::on_result(const events::KafkaResult& event) {
+  const schema::AnyMessage& body = event.reply.body;
+  const auto request = requests_.extract(event.request.connection.id);
   if (!request || kafka::first_error(body.table(), body.object()) != kafka::ErrorCode::kNone) return;
-  if (!sender_) sender_ = draft_.add_client({seen.client_id, "kafka_admin"});
+  if (!sender_) sender_ = draft_.add_client({std::string(event.request.client_id), "kafka_admin"});
   draft_.add({.client = sender_, .call = request.mapped().second});
   if (body.get<kafka::EndTxnResponse>() != nullptr) open_transactions_.erase(request.mapped().first);
 }

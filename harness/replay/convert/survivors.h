@@ -20,7 +20,7 @@ class Survivors {
 
   // Returns whether the request continues a restored transaction. If it succeeds, the scenario repeats it.
   bool take_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
-  void on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
+  void on_result(const events::KafkaResult& event);
   // Once a restored member shows that it lives, those of its group make room for simulated ones.
   void see_member(const std::string& group, const std::string& member_id);
 

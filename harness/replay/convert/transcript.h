@@ -7,14 +7,13 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "harness/core/diagnosis/trouble.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/reader.h"
+#include "harness/core/messaging/records.h"
 #include "harness/replay/scenario/scenario.h"
-#include "sim/clients/record_headers.h"
 #include "sim/faults/rules.h"
 
 namespace wt::harness::convert {
@@ -26,22 +25,9 @@ using json_access::number_at;
 using json_access::text_at;
 
 using diagnosis::Trouble;
-
-using Place = std::pair<std::string, std::int32_t>;  // A topic and a partition.
-
-struct Record {
-  // Records with the same content count as copies of each other.
-  using Content = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;
-
-  Place place{};
-  std::int64_t offset = -1;
-  std::optional<std::string> key{};
-  std::optional<std::string> value{};
-  clients::RecordHeaders headers{};
-
-  Content content() const { return {place.first, key, value}; }
-};
-using Records = std::vector<Record>;
+using messaging::Place;
+using messaging::Record;
+using messaging::Records;
 
 // So many records of each partition are expected at the end of a scenario. It is one page of `read_records`.
 inline constexpr std::int64_t kMostExpectedRecords = 10'000;

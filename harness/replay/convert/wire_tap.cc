@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "harness/core/messaging/pulsar_commands.h"
 #include "sim/clients/raw_pulsar_client.h"
 #include "sim/cluster/pulsar_json.h"
 #include "sim/controller/names.h"
@@ -164,32 +165,30 @@ json::object WireTap::take_fetch(Exchange& exchange, ConnectionId connection,
 }
 
 void WireTap::on_kafka_result(const events::KafkaResult& event) {
-  const kafka::SeenRequest seen = kafka::seen_header(event.request);
-  const schema::AnyMessage& body = event.reply.body;
   answering_.reset();
-  Exchange* const exchange = open_request(seen.connection);
+  Exchange* const exchange = open_request(event.request.connection.id);
   if (exchange == nullptr) return;
   catch_up();
   answering_ = exchange - wire_.exchanges.data();
-  if (const auto* const fetch = body.get<kafka::FetchResponse>())
-    take_fetch(*exchange, seen.connection, *fetch);
+  if (const auto* const fetch = event.reply.body.get<kafka::FetchResponse>())
+    take_fetch(*exchange, event.request.connection.id, *fetch);
 }
 
 void WireTap::on_kafka_response(const events::KafkaResponse& event) {
   if (event.reply.kind != kafka::Reply::Kind::answer) return;
-  const kafka::SeenRequest seen = kafka::seen_header(event.request);
+  const ConnectionId connection = event.request.connection.id;
   const schema::AnyMessage& body = event.reply.body;
-  Exchange* const exchange = open_request(seen.connection);
+  Exchange* const exchange = open_request(connection);
   if (exchange == nullptr) return;
   const auto* const fetch = body.get<kafka::FetchResponse>();
   exchange->response =
       fetch != nullptr
-          ? take_fetch(*exchange, seen.connection, *fetch)
-          : cluster::parse_answer(kafka::trace_text(body.table(), body.object(), seen.api_version));
+          ? take_fetch(*exchange, connection, *fetch)
+          : cluster::parse_answer(kafka::trace_text(body.table(), body.object(), exchange->version));
   if (const auto code = kafka::first_error(body.table(), body.object()); code != kafka::ErrorCode::kNone)
     exchange->error = kafka::error_name(code);
   exchange->ended = moment();
-  connections_.at(seen.connection).open.clear();
+  connections_.at(connection).open.clear();
 }
 
 // A broker that is busy with a request notices only afterwards that its client has left.
@@ -235,8 +234,8 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
 
 void WireTap::on_pulsar_response(const events::PulsarResponse& event) {
   const auto known = connections_.find(event.connection);
-  const StatusOr<pulsar::Frame> frame = pulsar::parse_frame(flatten(event.frame).from(sizeof(std::uint32_t)));
-  const auto arrival = frame.ok() ? clients::arrival_of(*frame) : std::nullopt;
+  const std::optional<pulsar::Frame> frame = messaging::frame_in(event);
+  const auto arrival = frame ? clients::arrival_of(*frame) : std::nullopt;
   if (known == connections_.end() || !arrival) return;
   Connection& connection = known->second;
   const pulsar::CommandFields fields = pulsar::fields_of(*frame);

@@ -17,7 +17,7 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 # The groups of harness/ with their folders, where "" is a group's own files. A folder may include sim/, itself and the
 # folders before it, so neither groups nor folders form a cycle.
 GROUPS = {
-    "core": ["journal", "simulation", "text", "diagnosis", "timeline", "report", "control", "runner"],
+    "core": ["journal", "simulation", "text", "messaging", "diagnosis", "timeline", "report", "control", "runner"],
     "host": ["system", "gateway", "config", "session"],
     "check": ["history", "traffic", "oracle", "witness", "judge", ""],
     "process": ["faults", "readers", "services", "shim", "supervisor"],
@@ -36,7 +36,7 @@ HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
 BELOW_THE_API = HARNESS[:HARNESS.index("embed/api")]
 # Of the folders before them, these may include only the following. The oracle shares the names of clients' defects.
 ONLY = {"embed/http": set(HARNESS[:HARNESS.index("check") + 1]),
-        "check/history": set(), "check/traffic": {"core/journal", "core/simulation"},
+        "check/history": set(), "check/traffic": {"core/journal", "core/simulation", "core/text", "core/messaging"},
         "check/oracle": {"check/history", "check/traffic", "core/text", "core/diagnosis"}}
 # It is a library of its own, which sees only this header of the other one.
 RDKAFKA = "frozen/rdkafka"
