@@ -16,7 +16,7 @@ find_package(wavetank 0.9 CONFIG REQUIRED HINTS ${unpacked})
 find_package(Catch2 REQUIRED)
 find_package(rapidcheck REQUIRED)
 add_executable(simulator_test storage_test.cc entry_formats_test.cc schema_evolution_test.cc
-               external_schemas_test.cc shrinking_test.cc)
+               external_schemas_test.cc fencing_test.cc shrinking_test.cc)
 target_link_libraries(simulator_test PRIVATE wavetank::wavetank rapidcheck Catch2::Catch2WithMain)
 add_dependencies(simulator_test wavetank::program)  # It runs the scenarios.
 add_test(NAME simulator COMMAND simulator_test WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

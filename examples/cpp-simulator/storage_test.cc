@@ -18,7 +18,9 @@ TEST_CASE("The storage fences a stale leader", "[embed]") {
 
   CHECK(cluster.partition("ledger").leader != stale);
   CHECK(cluster.records("ledger").size() == 1);
-  CHECK(cluster.timeline().find("is fenced by the storage") != std::string::npos);
+  const auto fences = cluster.incidents(wavetank::IncidentKind::storage_fence);
+  REQUIRE(fences.size() == 1);
+  CHECK(fences[0].broker == stale);
 }
 // end of sample
 

@@ -119,6 +119,7 @@ struct ConvertArguments {
   std::string out;                   // Without it, the scenario goes to standard output.
   std::string check;                 // With it, the scenario is shrunk.
   std::vector<std::string> matches;  // They name the record to shrink to, and its outputs.
+  bool json = false;
 };
 
 struct Arguments {

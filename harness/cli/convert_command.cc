@@ -41,6 +41,20 @@ bool write_conversion(const convert::Conversion& conversion, const std::vector<s
   return static_cast<bool>(file << text << std::flush);
 }
 
+void print_conversion_json(const convert::Reproduction& result, bool reproduces, int exit_code) {
+  const auto list_of = [](const auto& sentences) {
+    cluster::json::array list;
+    for (const std::string& sentence : sentences) list.emplace_back(printable(sentence));
+    return list;
+  };
+  cluster::json::object out;
+  out["exit_code"] = exit_code;
+  out["reproduces"] = reproduces;
+  out["notes"] = list_of(result.conversion.notes);
+  out["missing"] = list_of(result.missing);
+  std::puts(cluster::json::serialize(out).c_str());
+}
+
 }  // namespace
 
 int convert_recording(const ConvertArguments& arguments) {
@@ -109,6 +123,9 @@ int convert_recording(const ConvertArguments& arguments) {
   for (const std::string& trouble : missing) tell_of_conversion("missing: " + trouble);
   tell_of_conversion("The scenario has " + counted(std::ssize(conversion.scenario.steps), "step") + " and " +
                      verdict);
+  if (arguments.json)
+    print_conversion_json(result, exit_code == 0 && result.missing_flows == 0 && !result.needs_no_fault,
+                          exit_code);
   return exit_code;
 }
 

@@ -65,6 +65,7 @@ void add_convert(CLI::App& app, ConvertArguments& out) {
       ->allow_extra_args(false)
       ->check([](const std::string& text) { return text.empty() ? "The text is empty." : ""; })
       ->option_text("TEXT");
+  convert_app.add_flag("--json", out.json, "Also print the result as one JSON object")->needs("--out");
 }
 
 void add_fuzz(CLI::App& app, FuzzArguments& out) {

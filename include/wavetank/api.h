@@ -1521,6 +1521,23 @@ struct RunProgramRequest {
   }
 };
 
+struct GetIncidentsRequest {
+  // Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
+  // generation_fence, static_member_fence, pulsar_producer_fence, leader_change, transaction_commit,
+  // transaction_abort, loss, fault, refusal.
+  std::optional<std::string> kind{};
+  // Only incidents of this topic.
+  std::optional<std::string> topic{};
+  // Only incidents of this client.
+  std::optional<std::string> client_id{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("kind", self.kind);
+    visit("topic", self.topic);
+    visit("client_id", self.client_id);
+  }
+};
+
 struct GetAclsRequest {
   // The greatest number of items to return. The default is 1000.
   std::optional<std::int64_t> limit{};
@@ -2844,6 +2861,10 @@ struct LoggedRequest {
   std::optional<std::string> group{};
   // The transactional id that the request names.
   std::optional<std::string> transactional_id{};
+  // The first error code in the response, or 0. It is absent while no response has left.
+  std::optional<std::int32_t> error_code{};
+  // The name of that error. It is absent without one.
+  std::optional<std::string> error{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("number", self.number);
@@ -2859,6 +2880,8 @@ struct LoggedRequest {
     visit("partition", self.partition);
     visit("group", self.group);
     visit("transactional_id", self.transactional_id);
+    visit("error_code", self.error_code);
+    visit("error", self.error);
   }
 };
 
@@ -3162,6 +3185,74 @@ struct WarningList {
     visit("warnings", self.warnings);
     visit("failures", self.failures);
     visit("last_failure", self.last_failure);
+  }
+};
+
+struct IncidentState {
+  // What has happened. It is one of storage_fence, leader_epoch_fence, producer_fence, generation_fence,
+  // static_member_fence, pulsar_producer_fence, leader_change, transaction_commit, transaction_abort, loss,
+  // fault, refusal.
+  std::string kind{};
+  // The virtual time of its first occurrence, since 1970.
+  std::int64_t time_ns{};
+  // The same for its last occurrence.
+  std::int64_t last_time_ns{};
+  // How often it has occurred. Each change of a leader and each end of a transaction has an entry of its own.
+  std::int64_t count{};
+  // The broker at which it has happened, the new leader, or -1.
+  std::int32_t broker{};
+  // The topic, or an empty text.
+  std::string topic{};
+  // The index of the partition, or -1.
+  std::int32_t partition{};
+  // The client id, the name of a Pulsar producer or consumer, or an empty text.
+  std::string client_id{};
+  // The id of the group, or an empty text.
+  std::string group{};
+  // The transactional id, the id of a Pulsar transaction, or an empty text.
+  std::string transaction{};
+  // The epoch or generation that was fenced, replaced or lost, or -1.
+  std::int64_t epoch{};
+  // The one that was valid then, or -1.
+  std::int64_t current_epoch{};
+  // The Kafka API or Pulsar command, or an empty text.
+  std::string api{};
+  // The name of the error that the client gets, or an empty text.
+  std::string error{};
+  // The point at which a fault has fired, or an empty text.
+  std::string point{};
+  // The action of that fault, or an empty text.
+  std::string action{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("kind", self.kind);
+    visit("time_ns", self.time_ns);
+    visit("last_time_ns", self.last_time_ns);
+    visit("count", self.count);
+    visit("broker", self.broker);
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+    visit("client_id", self.client_id);
+    visit("group", self.group);
+    visit("transaction", self.transaction);
+    visit("epoch", self.epoch);
+    visit("current_epoch", self.current_epoch);
+    visit("api", self.api);
+    visit("error", self.error);
+    visit("point", self.point);
+    visit("action", self.action);
+  }
+};
+
+struct IncidentList {
+  // The matching incidents, in the order of their first occurrences.
+  std::vector<IncidentState> incidents{};
+  // How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.
+  std::int64_t dropped{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("incidents", self.incidents);
+    visit("dropped", self.dropped);
   }
 };
 
@@ -3801,6 +3892,11 @@ class Client {
   // Returns what was accepted without effect, or is not implemented.
   WarningList get_warnings() const {
     return detail::call<WarningList>(*cluster_, "get", "warnings", Nothing());
+  }
+  // Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
+  // last reset.
+  IncidentList get_incidents(const GetIncidentsRequest& fields = {}) const {
+    return detail::call<IncidentList>(*cluster_, "get", "incidents", fields);
   }
   // Lists the ACLs in the cluster's metadata.
   AclList get_acls(const GetAclsRequest& fields = {}) const {

@@ -27,6 +27,7 @@
 #include <vector>
 
 #include "wavetank/compat/cluster.h"
+#include "wavetank/incidents.h"
 #include "wavetank/printing.h"
 #include "wavetank/types.h"
 
@@ -162,6 +163,8 @@ class WAVETANK_API View {
   std::uint64_t hits(const Rule& rule) const;
   std::uint64_t holding(const Rule& rule) const;
   std::size_t connections() const;
+  // See Cluster::incidents.
+  Incidents incidents(std::optional<IncidentKind> kind = {}, std::string_view topic = {}) const;
 
  private:
   friend class detail::ViewImpl;
@@ -321,6 +324,12 @@ class WAVETANK_API Cluster {
   std::string query(std::string_view request) const;
 
   // --- what happened ---
+  // Returns the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
+  // last reset(), or only those of one kind and topic.
+  Incidents incidents(std::optional<IncidentKind> kind = {}, std::string_view topic = {}) const;
+  // Returns what a failed test would be told is wrong (docs/reference/diagnosis.md). It needs
+  // Options::timeline.
+  std::vector<Trouble> diagnosis() const;
   // Returns the latest requests, faults and leader changes and the present state, as text for a failed test.
   std::string timeline() const;
   // Returns the address of the live page and of the control API. The first call opens that port.

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "wavetank/incidents.h"
 #include "wavetank/types.h"
 
 namespace wavetank {
@@ -44,6 +45,11 @@ WAVETANK_API std::string printed(const std::optional<Finding>& finding);
 WAVETANK_API std::string printed(const Refusal& refusal);
 WAVETANK_API std::string printed(const Request& request);
 WAVETANK_API std::string printed(const Replay& replay);
+WAVETANK_API std::string printed(IncidentKind kind);
+WAVETANK_API std::string printed(const Incident& incident);
+WAVETANK_API std::string printed(const Incidents& incidents);
+WAVETANK_API std::string printed(TroubleKind kind);
+WAVETANK_API std::string printed(const Trouble& trouble);
 
 }  // namespace detail
 

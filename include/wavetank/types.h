@@ -405,6 +405,11 @@ struct Request {
   int partition = -1;
   std::string group{};
   std::string transactional_id{};
+  // This is the first error code in the response, or 0. It is empty while no response has left the broker.
+  std::optional<int> error_code{};
+  std::string error{};  // It is the name of that error, such as "PRODUCER_FENCED", or empty.
+
+  WAVETANK_DETAIL_MEMBER_GET
 };
 
 // A recording repeated without sockets.

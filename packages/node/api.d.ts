@@ -973,6 +973,19 @@ export interface RunProgramRequest {
   operations: Array<unknown>;
 }
 
+export interface GetIncidentsRequest {
+  /**
+   * Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
+   * generation_fence, static_member_fence, pulsar_producer_fence, leader_change, transaction_commit,
+   * transaction_abort, loss, fault, refusal.
+   */
+  kind?: 'storage_fence' | 'leader_epoch_fence' | 'producer_fence' | 'generation_fence' | 'static_member_fence' | 'pulsar_producer_fence' | 'leader_change' | 'transaction_commit' | 'transaction_abort' | 'loss' | 'fault' | 'refusal';
+  /** Only incidents of this topic. */
+  topic?: string;
+  /** Only incidents of this client. */
+  client_id?: string;
+}
+
 export interface GetAclsRequest {
   /** The greatest number of items to return. The default is 1000. */
   limit?: number;
@@ -1948,6 +1961,10 @@ export interface LoggedRequest {
   group?: string;
   /** The transactional id that the request names. */
   transactional_id?: string;
+  /** The first error code in the response, or 0. It is absent while no response has left. */
+  error_code?: number;
+  /** The name of that error. It is absent without one. */
+  error?: string;
 }
 
 export interface RequestList {
@@ -2133,6 +2150,54 @@ export interface WarningList {
   last_failure?: string;
 }
 
+export interface IncidentState {
+  /**
+   * What has happened. It is one of storage_fence, leader_epoch_fence, producer_fence, generation_fence,
+   * static_member_fence, pulsar_producer_fence, leader_change, transaction_commit, transaction_abort, loss,
+   * fault, refusal.
+   */
+  kind: 'storage_fence' | 'leader_epoch_fence' | 'producer_fence' | 'generation_fence' | 'static_member_fence' | 'pulsar_producer_fence' | 'leader_change' | 'transaction_commit' | 'transaction_abort' | 'loss' | 'fault' | 'refusal';
+  /** The virtual time of its first occurrence, since 1970. */
+  time_ns: number;
+  /** The same for its last occurrence. */
+  last_time_ns: number;
+  /**
+   * How often it has occurred. Each change of a leader and each end of a transaction has an entry of its own.
+   */
+  count: number;
+  /** The broker at which it has happened, the new leader, or -1. */
+  broker: number;
+  /** The topic, or an empty text. */
+  topic: string;
+  /** The index of the partition, or -1. */
+  partition: number;
+  /** The client id, the name of a Pulsar producer or consumer, or an empty text. */
+  client_id: string;
+  /** The id of the group, or an empty text. */
+  group: string;
+  /** The transactional id, the id of a Pulsar transaction, or an empty text. */
+  transaction: string;
+  /** The epoch or generation that was fenced, replaced or lost, or -1. */
+  epoch: number;
+  /** The one that was valid then, or -1. */
+  current_epoch: number;
+  /** The Kafka API or Pulsar command, or an empty text. */
+  api: string;
+  /** The name of the error that the client gets, or an empty text. */
+  error: string;
+  /** The point at which a fault has fired, or an empty text. */
+  point: string;
+  /** The action of that fault, or an empty text. */
+  action: string;
+}
+
+export interface IncidentList {
+  /** The matching incidents, in the order of their first occurrences. */
+  incidents: Array<IncidentState>;
+  /** How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000. */
+  dropped: number;
+}
+
 export interface AclState {
   /** The principal, such as `User:alice`. */
   principal: string;
@@ -2297,7 +2362,8 @@ export interface CutLink {
 
 export interface Trouble {
   /**
-   * One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `lso`, `silent`, `group` and `subscription`.
+   * One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `reordered`, `lso`, `silent`, `repeated`,
+   * `aborted`, `group` and `subscription`.
    */
   kind: string;
   /** What is wrong, in words that may change between releases. */
@@ -2610,6 +2676,11 @@ export class Api {
   getFinding(): Promise<FindingState>;
   /** Returns what was accepted without effect, or is not implemented. */
   getWarnings(): Promise<WarningList>;
+  /**
+   * Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
+   * last reset.
+   */
+  getIncidents(request?: GetIncidentsRequest): Promise<IncidentList>;
   /** Lists the ACLs in the cluster's metadata. */
   getAcls(request?: GetAclsRequest): Promise<AclList>;
   /** Lists the client quotas in the cluster's metadata. */

@@ -7,6 +7,7 @@
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
+#include "sim/cluster/incident_watch.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
@@ -124,6 +125,7 @@ Cluster::Cluster(const ClusterOptions& options)
   kernel_.add_digest(
       [this] { return fold64(metadata_.digest(), static_cast<std::uint64_t>(metadata_log_.end_offset())); });
   kernel_.add_check([this] { invariants_.check(); });
+  incidents_ = std::make_unique<IncidentWatch>(*this);
 }
 
 Cluster::~Cluster() = default;
@@ -284,6 +286,10 @@ void Cluster::start_transactions(BrokerSlot& slot, Process& process) {
 }
 
 // --- look-ups ---
+
+const IncidentList& Cluster::incidents() const noexcept {
+  return incidents_->list();
+}
 
 Cluster::BrokerSlot* Cluster::slot(std::int32_t broker) {
   for (BrokerSlot& candidate : brokers_) {

@@ -43,6 +43,8 @@ class Subjects;
 namespace wt::cluster {
 
 class Controllers;
+class IncidentList;
+class IncidentWatch;
 class Replication;
 class StorageServices;
 
@@ -201,6 +203,7 @@ class Cluster {
   std::optional<GroupView> group(std::string_view id) const;
   // Ids of all groups whose coordinators are there, ascending.
   std::vector<std::string> groups() const;
+  const IncidentList& incidents() const noexcept;
   broker::Border& border() const noexcept { return *border_; }
   // What the controller knows, or what its log holds while no controller is active.
   controller::ImagePtr image() const;
@@ -270,6 +273,7 @@ class Cluster {
   std::unique_ptr<Controllers> controllers_;
   std::shared_ptr<Replication> replication_;
   Invariants invariants_{*this, metadata_log_};
+  std::unique_ptr<IncidentWatch> incidents_;
 
   NodeId outside_ = 0;
   NodeId metadata_node_ = 0;

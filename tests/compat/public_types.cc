@@ -7,6 +7,7 @@
 #include "wavetank/cluster.h"
 #include "wavetank/explore.h"
 #include "wavetank/frameworks.h"
+#include "wavetank/incidents.h"
 #include "wavetank/peers.h"
 #include "wavetank/process.h"
 #include "wavetank/rdkafka.h"

@@ -30,6 +30,8 @@ LIMITS = {
          "The oldest are dropped."),
         ("Sentences of one kind in a diagnosis", "harness/core/diagnosis/trouble.cc", "kMostSentencesOfKind",
          "The last one counts the rest."),
+        ("Incidents of one kind", "sim/cluster/incident_list.h", "kMostOfKind", "The oldest are counted."),
+        ("A name in an incident", "sim/cluster/incident_list.h", "kLongestName_bytes", "It is cut."),
         ("Differences that a replay lists", "harness/core/journal/replay.h", "kMostListed", "The others are counted."),
         ("Records that `read_records` returns for a partition", "sim/cluster/commands/partition_tasks.h",
          "kMaxRecordsAtOnce", "The field `more` says where to read on."),

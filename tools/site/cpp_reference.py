@@ -11,7 +11,7 @@ from doxygen_filter import GROUP, text_of
 FOLDER = "reference/cpp"
 OLDER = "older.h"  # No header has this name. Its page gathers the aliases and the layers for older programs.
 OLDER_HEADERS = ("explore.h", "rdkafka.h")
-FIRST_HEADERS = ("cluster.h", "types.h", "campaign.h", "scenario.h", "process.h", "peers.h", "api.h")
+FIRST_HEADERS = ("cluster.h", "types.h", "incidents.h", "campaign.h", "scenario.h", "process.h", "peers.h", "api.h")
 # Programs get the names of these headers by including another. Those of compat/ belong to their namesakes.
 PAGE_OF_HEADER = {"printing.h": "types.h", "api_values.h": "api.h", "bindings.h": OLDER, "bound_members.h": OLDER}
 OLDER_NAMES = re.compile(r"WAVETANK_COMPAT|(\w+::)?kPrintsItself")

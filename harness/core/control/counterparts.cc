@@ -19,7 +19,8 @@ constexpr Counterpart kCounterparts[] = {
     {"wait_for_rule", "Rule::wait()", "the query 'rule' with 'expect' and 'within_ms'"},
     {"wait_for_state", "Cluster::wait_until()", "a query with 'expect' and 'within_ms'"},
     {"change_link", "the command of the action, such as 'block'", "the step of the action, such as 'block'"},
-    {"get_live_view", "Cluster::page_url() or the query 'overview'", "the query 'overview'"},
+    {"get_live_view", "Cluster::diagnosis(), Cluster::page_url() or the query 'overview'",
+     "the query 'overview'"},
     {"flush_recording", "Cluster::flush_recording()", "'wavetank run --record'"},
     {"keep_recording", "Cluster::keep_recording()", "'wavetank run --record'"},
 };

@@ -127,8 +127,8 @@ struct DiagnosedTrouble {
   void describe(Table& table) {
     table.name("Trouble");
     table.field("kind", kind,
-                "One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `lso`, `silent`, `group` and "
-                "`subscription`.");
+                "One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `reordered`, `lso`, `silent`, "
+                "`repeated`, `aborted`, `group` and `subscription`.");
     table.field("text", text, "What is wrong, in words that may change between releases.");
     table.field("partitions", partitions, "The partitions that it affects, such as `orders-1`.");
   }

@@ -38,6 +38,9 @@ Request request_from(const json::object& from) {
   request.partition = number_at<int>(from, "partition", -1);
   request.group = text_at(from, "group");
   request.transactional_id = text_at(from, "transactional_id");
+  request.error_code =
+      wt::harness::json_access::optional_number<int>(wt::harness::json_access::member(from, "error_code"));
+  request.error = text_at(from, "error");
   return request;
 }
 

@@ -22,19 +22,19 @@ Displays& displays() {
   return *all;
 }
 
+}  // namespace
+
 Display& display_of(ClusterImpl& cluster) {
   cluster.check_callable(true);
   if (cluster.is_campaign_run)
     throw Error(ErrorCode::invalid_argument,
-                "A run of a campaign has no live page or timeline. Result::report() has the timeline of a "
-                "failed run, and the command that shows its page.");
+                "A run of a campaign has no live page or timeline. Result::report() has the timeline and the "
+                "diagnosis of a failed run, and the command that shows its page.");
   if (cluster.display() == nullptr)
     throw Error(ErrorCode::invalid_argument,
                 "The cluster has no timeline, because Options::timeline is off.");
   return *cluster.display();
 }
-
-}  // namespace
 
 Display::Display(wt::harness::Session& session) : session_(session), backend_(session) {
   backend_.follow_requests();

@@ -4,6 +4,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "harness/embed/http/http_server.h"
 #include "harness/embed/http/session_backend.h"
@@ -11,6 +12,8 @@
 namespace wavetank {
 inline namespace v1 {
 namespace detail {
+
+class ClusterImpl;
 
 // Every function may be called from any thread.
 class Display {
@@ -22,6 +25,7 @@ class Display {
   ~Display();
 
   std::string timeline() { return backend_.story(); }
+  wt::StatusOr<std::vector<wt::harness::diagnosis::Trouble>> troubles() { return backend_.troubles(); }
   void announce_advance(wt::DurationNs by_ns) { backend_.announce_advance(by_ns); }
   // Opens the port at the first call, and throws Error if it cannot.
   std::string page_url();
@@ -34,6 +38,9 @@ class Display {
   std::mutex server_mutex_;
   std::unique_ptr<wt::harness::HttpServer> server_;
 };
+
+// Throws Error if the cluster has no display.
+Display& display_of(ClusterImpl& cluster);
 
 }  // namespace detail
 }  // namespace v1

@@ -271,8 +271,44 @@ std::string printed(const Request& request) {
       .add_if(request.partition != -1, "partition", request.partition)
       .add_if(!request.group.empty(), "group", request.group)
       .add_if(!request.transactional_id.empty(), "transactional_id", request.transactional_id)
+      .add_if(!request.error.empty(), "error", request.error)
       .add("time", request.time)
       .text();
+}
+
+std::string printed(const Incident& incident) {
+  StructText text;
+  text.add("kind", incident.kind);
+  const auto add_name = [&text](const char* name, const std::string& value) {
+    text.add_if(!value.empty(), name, value);
+  };
+  const auto add_number = [&text](const char* name, std::int64_t value) {
+    text.add_if(value != -1, name, value);
+  };
+  add_number("broker", incident.broker);
+  add_name("topic", incident.topic);
+  add_number("partition", incident.partition);
+  add_name("client_id", incident.client_id);
+  add_name("group", incident.group);
+  add_name("transaction", incident.transaction);
+  add_number("epoch", incident.epoch);
+  add_number("current_epoch", incident.current_epoch);
+  add_name("api", incident.api);
+  add_name("error", incident.error);
+  add_name("point", incident.point);
+  add_name("action", incident.action);
+  return text.add_if(incident.count != 1, "count", incident.count).add("time", incident.time).text();
+}
+
+std::string printed(const Incidents& incidents) {
+  return StructText()
+      .add("items", incidents.items)
+      .add_if(incidents.dropped != 0, "dropped", incidents.dropped)
+      .text();
+}
+
+std::string printed(const Trouble& trouble) {
+  return absl::StrCat(printed(trouble.kind), ": ", wt::harness::printable(trouble.text));
 }
 
 std::string printed(const Group::Assigned& assigned) {

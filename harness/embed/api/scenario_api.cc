@@ -1,4 +1,4 @@
-// Runs scenario files through the program (include/wavetank/scenario.h).
+// Runs scenario files and converts recordings through the program (include/wavetank/scenario.h).
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 
@@ -28,9 +28,9 @@ std::string scenario_program() {
   return named.empty() ? wt::harness::program_of_library().value_or("wavetank") : named;
 }
 
-// Returns all that `wavetank run` prints.
-std::string output_of_run(std::vector<std::string> words) {
-  words.insert(words.begin(), {scenario_program(), "run"});
+// Returns all that the program prints.
+std::string output_of_program(std::vector<std::string> words) {
+  words.insert(words.begin(), scenario_program());
   wt::StatusOr<std::string> output = wt::harness::output_of_command(words);
   if (output.ok()) return *std::move(output);
   const std::string reason(wt::message_of(output.status()));
@@ -42,16 +42,47 @@ std::string output_of_run(std::vector<std::string> words) {
                            "add_dependencies(YOUR_TESTS wavetank::program) builds it."));
 }
 
+// The result of a subcommand with --json, and the other lines that it has printed.
+struct JsonOutput {
+  wt::cluster::json::object outcome;
+  std::string messages;
+};
+
+JsonOutput json_of_program(std::vector<std::string> words) {
+  const std::vector<std::string> lines =
+      absl::StrSplit(output_of_program(std::move(words)), '\n', absl::SkipEmpty());
+  JsonOutput output;
+  for (const std::string& line : lines) {
+    const auto parsed = wt::cluster::parse_object(wt::as_utf8(line));
+    if (parsed.ok()) output.outcome = *parsed;
+    if (!parsed.ok()) output.messages += line + "\n";
+  }
+  return output;
+}
+
+// Returns the path in a form that the program cannot take for a flag.
+std::string path_argument(const std::string& path) {
+  return path.starts_with('-') ? "./" + path : path;
+}
+
+void require_input_file(const char* what, const std::string& path) {
+  std::error_code ignored;
+  if (std::filesystem::is_regular_file(wt::harness::to_path(path), ignored)) return;
+  throw Error(ErrorCode::not_found, absl::StrCat("There is no ", what, " at '", wt::harness::printable(path),
+                                                 "'. The working directory is '",
+                                                 std::filesystem::current_path(ignored).string(), "'."));
+}
+
 // A scenario is deterministic, so only one that has failed is run with a timeline and a recording.
 void explain_scenario(const std::string& path, ScenarioResult& result) {
   const wt::StatusOr<std::string> file =
       wt::harness::save_recording("", wt::harness::to_path(path).stem().string());
   if (!file.ok()) {
-    result.report = output_of_run({path}) + "No recording was kept, because " +
+    result.report = output_of_program({"run", path}) + "No recording was kept, because " +
                     std::string(wt::message_of(file.status())) + ".\n";
     return;
   }
-  result.report = output_of_run({"--record", *file, path});
+  result.report = output_of_program({"run", "--record", *file, path});
   std::error_code ignored;
   if (std::filesystem::is_empty(wt::harness::to_path(*file), ignored)) {
     std::filesystem::remove(wt::harness::to_path(*file), ignored);
@@ -66,23 +97,10 @@ void explain_scenario(const std::string& path, ScenarioResult& result) {
 
 ScenarioResult run_scenario(const std::string& path) {
   namespace fields = wt::harness::json_access;
-  std::error_code ignored;
+  require_input_file("scenario file", path);
   const std::string shown = wt::harness::printable(path);
-  if (!std::filesystem::is_regular_file(wt::harness::to_path(path), ignored)) {
-    throw Error(ErrorCode::not_found,
-                absl::StrCat("There is no scenario file at '", shown, "'. The working directory is '",
-                             std::filesystem::current_path(ignored).string(), "'."));
-  }
-  const std::string argument = path.starts_with('-') ? "./" + path : path;
-  const std::vector<std::string> lines =
-      absl::StrSplit(output_of_run({"--json", argument}), '\n', absl::SkipEmpty());
-  wt::cluster::json::object outcome;
-  std::string messages;
-  for (const std::string& line : lines) {
-    const auto parsed = wt::cluster::parse_object(wt::as_utf8(line));
-    if (parsed.ok()) outcome = *parsed;
-    if (!parsed.ok()) messages += line + "\n";
-  }
+  const std::string argument = path_argument(path);
+  const auto [outcome, messages] = json_of_program({"run", "--json", argument});
   ScenarioResult result{fields::text_at(outcome, "name"), fields::text_at(outcome, "check"),
                         fields::number_at<int>(outcome, "line", 0)};
   if (result.check == "file" || (result.ok() && fields::number_at<int>(outcome, "exit_code", -1) != 0))
@@ -97,6 +115,27 @@ ScenarioResult run_scenario(const std::string& path) {
     for (const auto& sentence : left_out->as_array()) result.report += fields::text_of(sentence) + "\n";
   }
   return result;
+}
+
+ConversionResult convert_recording(const std::string& recording, const std::string& scenario,
+                                   const ConversionOptions& options) {
+  namespace fields = wt::harness::json_access;
+  require_input_file("recording", recording);
+  if (scenario.empty()) throw Error(ErrorCode::invalid_argument, "The scenario needs the name of a file.");
+  std::vector<std::string> words = {"convert", "--json", path_argument(recording), "--out",
+                                    path_argument(scenario)};
+  if (!options.shrink.empty()) words.push_back("--shrink=" + options.shrink);
+  for (const std::string& match : options.matches) words.insert(words.end(), {"--match", match});
+  const auto [outcome, messages] = json_of_program(std::move(words));
+  if (outcome.empty()) {
+    throw Error(ErrorCode::invalid_argument,
+                "The recording '" + wt::harness::printable(recording) + "' was not converted. " + messages);
+  }
+  return {.exit_code = fields::number_at<int>(outcome, "exit_code", -1),
+          .reproduces = fields::flag_at(outcome, "reproduces"),
+          .notes = fields::texts_at(outcome, "notes"),
+          .missing = fields::texts_at(outcome, "missing"),
+          .report = messages};
 }
 
 std::vector<std::string> detail::scenario_files(const std::string& folder) {

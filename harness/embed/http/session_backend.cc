@@ -82,6 +82,13 @@ std::string SessionBackend::story() {
   return text.ok() ? *text + client_warnings(session_) : std::string(message_of(text.status())) + "\n";
 }
 
+StatusOr<std::vector<diagnosis::Trouble>> SessionBackend::troubles() {
+  return session_.driver().call([this] {
+    core_->timeline().give_up_lost();
+    return core_->timeline().all_troubles(diagnosis::kAtTheEnd);
+  });
+}
+
 void SessionBackend::follow(const std::function<void(std::string)>& told) {
   if (core_ == nullptr) return;
   if (!session_.driver().post([this, told] { told(core_->new_lines(false)); })) told(core_->new_lines(true));

@@ -27,6 +27,8 @@ class SessionBackend final : public ControlBackend {
   void follow(const std::function<void(std::string)>& told);
   std::string flush_recording() override;
   std::string keep_recording(const std::string& name) override;
+  // Returns the whole diagnosis with the patience of a failed test, in no order.
+  StatusOr<std::vector<diagnosis::Trouble>> troubles();
   // The timeline lists the requests of clients from now on.
   void follow_requests();
   // The timeline cannot see by itself that a clock advance begins.

@@ -52,4 +52,18 @@ WAVETANK_BIND_ONLY(wavetank::api::BrokerState,
     &wavetank::api::BrokerState::status,
     &wavetank::api::BrokerState::fenced,
     &wavetank::api::BrokerState::address);
+WAVETANK_BIND_ONLY(wavetank::api::LoggedRequest,
+    &wavetank::api::LoggedRequest::number,
+    &wavetank::api::LoggedRequest::time_ns,
+    &wavetank::api::LoggedRequest::broker,
+    &wavetank::api::LoggedRequest::connection,
+    &wavetank::api::LoggedRequest::api_key,
+    &wavetank::api::LoggedRequest::api,
+    &wavetank::api::LoggedRequest::version,
+    &wavetank::api::LoggedRequest::correlation_id,
+    &wavetank::api::LoggedRequest::client_id,
+    &wavetank::api::LoggedRequest::topic,
+    &wavetank::api::LoggedRequest::partition,
+    &wavetank::api::LoggedRequest::group,
+    &wavetank::api::LoggedRequest::transactional_id);
 // clang-format on

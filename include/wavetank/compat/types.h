@@ -24,6 +24,11 @@ bool operator!=(const TopicRecord& one, const TopicRecord& other) {
 
 WAVETANK_BIND_ONLY(wavetank::TopicSpec, &wavetank::TopicSpec::partitions,
                    &wavetank::TopicSpec::replication_factor, &wavetank::TopicSpec::configs);
+WAVETANK_BIND_ONLY(wavetank::Request, &wavetank::Request::number, &wavetank::Request::time,
+                   &wavetank::Request::broker, &wavetank::Request::connection, &wavetank::Request::api_key,
+                   &wavetank::Request::api, &wavetank::Request::version, &wavetank::Request::client_id,
+                   &wavetank::Request::topic, &wavetank::Request::partition, &wavetank::Request::group,
+                   &wavetank::Request::transactional_id);
 WAVETANK_BIND_ONLY(wavetank::Options, &wavetank::Options::seed, &wavetank::Options::brokers,
                    &wavetank::Options::first_broker_id, &wavetank::Options::clock, &wavetank::Options::rate,
                    &wavetank::Options::drive, &wavetank::Options::ports, &wavetank::Options::listen,

@@ -652,6 +652,14 @@ func (client *Client) GetWarnings() (WarningList, error) {
 	return response, err
 }
 
+// GetIncidents lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals
+// since the last reset.
+func (client *Client) GetIncidents(request GetIncidentsRequest) (IncidentList, error) {
+	var response IncidentList
+	err := client.call("get_incidents", request, &response)
+	return response, err
+}
+
 // GetAcls lists the ACLs in the cluster's metadata.
 func (client *Client) GetAcls(request GetAclsRequest) (AclList, error) {
 	var response AclList
@@ -1891,6 +1899,19 @@ type RunProgramRequest struct {
 	// The operations of one round. Each has the name of a client's command in `do`, and its fields without
 	// `client`.
 	Operations []json.RawMessage `json:"operations"`
+}
+
+type GetIncidentsRequest struct {
+	// Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
+	// generation_fence, static_member_fence, pulsar_producer_fence, leader_change, transaction_commit,
+	// transaction_abort, loss, fault, refusal.
+	Kind *string `json:"kind,omitempty"`
+
+	// Only incidents of this topic.
+	Topic *string `json:"topic,omitempty"`
+
+	// Only incidents of this client.
+	ClientID *string `json:"client_id,omitempty"`
 }
 
 type GetAclsRequest struct {
@@ -3139,6 +3160,12 @@ type LoggedRequest struct {
 
 	// The transactional id that the request names.
 	TransactionalID *string `json:"transactional_id,omitempty"`
+
+	// The first error code in the response, or 0. It is absent while no response has left.
+	ErrorCode *int `json:"error_code,omitempty"`
+
+	// The name of that error. It is absent without one.
+	Error *string `json:"error,omitempty"`
 }
 
 type RequestList struct {
@@ -3368,6 +3395,66 @@ type WarningList struct {
 	LastFailure *string `json:"last_failure,omitempty"`
 }
 
+type IncidentState struct {
+	// What has happened. It is one of storage_fence, leader_epoch_fence, producer_fence, generation_fence,
+	// static_member_fence, pulsar_producer_fence, leader_change, transaction_commit, transaction_abort, loss,
+	// fault, refusal.
+	Kind string `json:"kind"`
+
+	// The virtual time of its first occurrence, since 1970.
+	TimeNs int64 `json:"time_ns"`
+
+	// The same for its last occurrence.
+	LastTimeNs int64 `json:"last_time_ns"`
+
+	// How often it has occurred. Each change of a leader and each end of a transaction has an entry of its own.
+	Count int64 `json:"count"`
+
+	// The broker at which it has happened, the new leader, or -1.
+	Broker int `json:"broker"`
+
+	// The topic, or an empty text.
+	Topic string `json:"topic"`
+
+	// The index of the partition, or -1.
+	Partition int `json:"partition"`
+
+	// The client id, the name of a Pulsar producer or consumer, or an empty text.
+	ClientID string `json:"client_id"`
+
+	// The id of the group, or an empty text.
+	Group string `json:"group"`
+
+	// The transactional id, the id of a Pulsar transaction, or an empty text.
+	Transaction string `json:"transaction"`
+
+	// The epoch or generation that was fenced, replaced or lost, or -1.
+	Epoch int64 `json:"epoch"`
+
+	// The one that was valid then, or -1.
+	CurrentEpoch int64 `json:"current_epoch"`
+
+	// The Kafka API or Pulsar command, or an empty text.
+	API string `json:"api"`
+
+	// The name of the error that the client gets, or an empty text.
+	Error string `json:"error"`
+
+	// The point at which a fault has fired, or an empty text.
+	Point string `json:"point"`
+
+	// The action of that fault, or an empty text.
+	Action string `json:"action"`
+}
+
+type IncidentList struct {
+	// The matching incidents, in the order of their first occurrences.
+	Incidents []IncidentState `json:"incidents"`
+
+	// How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.
+	Dropped int64 `json:"dropped"`
+}
+
 type AclState struct {
 	// The principal, such as `User:alice`.
 	Principal string `json:"principal"`
@@ -3576,7 +3663,8 @@ type CutLink struct {
 }
 
 type Trouble struct {
-	// One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `lso`, `silent`, `group` and `subscription`.
+	// One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `reordered`, `lso`, `silent`, `repeated`,
+	// `aborted`, `group` and `subscription`.
 	Kind string `json:"kind"`
 
 	// What is wrong, in words that may change between releases.

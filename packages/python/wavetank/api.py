@@ -1032,6 +1032,10 @@ class LoggedRequest(_LoggedRequestRequired, total=False):
     group: str
     # The transactional id that the request names.
     transactional_id: str
+    # The first error code in the response, or 0. It is absent while no response has left.
+    error_code: int
+    # The name of that error. It is absent without one.
+    error: str
 
 
 class _RequestListRequired(TypedDict):
@@ -1232,6 +1236,51 @@ class WarningList(_WarningListRequired, total=False):
     last_failure: str
 
 
+class IncidentState(TypedDict):
+    # What has happened. It is one of storage_fence, leader_epoch_fence, producer_fence, generation_fence,
+    # static_member_fence, pulsar_producer_fence, leader_change, transaction_commit, transaction_abort, loss,
+    # fault, refusal.
+    kind: str
+    # The virtual time of its first occurrence, since 1970.
+    time_ns: int
+    # The same for its last occurrence.
+    last_time_ns: int
+    # How often it has occurred. Each change of a leader and each end of a transaction has an entry of its
+    # own.
+    count: int
+    # The broker at which it has happened, the new leader, or -1.
+    broker: int
+    # The topic, or an empty text.
+    topic: str
+    # The index of the partition, or -1.
+    partition: int
+    # The client id, the name of a Pulsar producer or consumer, or an empty text.
+    client_id: str
+    # The id of the group, or an empty text.
+    group: str
+    # The transactional id, the id of a Pulsar transaction, or an empty text.
+    transaction: str
+    # The epoch or generation that was fenced, replaced or lost, or -1.
+    epoch: int
+    # The one that was valid then, or -1.
+    current_epoch: int
+    # The Kafka API or Pulsar command, or an empty text.
+    api: str
+    # The name of the error that the client gets, or an empty text.
+    error: str
+    # The point at which a fault has fired, or an empty text.
+    point: str
+    # The action of that fault, or an empty text.
+    action: str
+
+
+class IncidentList(TypedDict):
+    # The matching incidents, in the order of their first occurrences.
+    incidents: list[IncidentState]
+    # How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.
+    dropped: int
+
+
 class AclState(TypedDict):
     # The principal, such as `User:alice`.
     principal: str
@@ -1408,7 +1457,8 @@ class CutLink(TypedDict):
 
 
 class Trouble(TypedDict):
-    # One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `lso`, `silent`, `group` and `subscription`.
+    # One of `lost`, `leader`, `fenced`, `refused`, `duplicate`, `reordered`, `lso`, `silent`, `repeated`,
+    # `aborted`, `group` and `subscription`.
     kind: str
     # What is wrong, in words that may change between releases.
     text: str
@@ -3489,6 +3539,30 @@ class Api:
         fields: dict[str, Any] = {
         }
         return cast("WarningList", self._run("get_warnings", fields))
+
+    def get_incidents(
+        self,
+        *,
+        kind: str | None = None,
+        topic: str | None = None,
+        client_id: str | None = None,
+    ) -> IncidentList:
+        """
+        Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since
+        the last reset.
+
+        :param kind: Only incidents of this kind. It is one of storage_fence, leader_epoch_fence,
+        producer_fence, generation_fence, static_member_fence, pulsar_producer_fence, leader_change,
+        transaction_commit, transaction_abort, loss, fault, refusal.
+        :param topic: Only incidents of this topic.
+        :param client_id: Only incidents of this client.
+        """
+        fields: dict[str, Any] = {
+            "kind": kind,
+            "topic": topic,
+            "client_id": client_id,
+        }
+        return cast("IncidentList", self._run("get_incidents", fields))
 
     def get_acls(
         self,

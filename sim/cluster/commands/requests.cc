@@ -84,6 +84,8 @@ struct LoggedRequest {
   std::optional<std::int32_t> partition;
   std::optional<std::string> group;
   std::optional<std::string> transactional_id;
+  std::optional<std::int32_t> error_code;
+  std::optional<std::string> error;
 
   void describe(Table& table) {
     table.name("LoggedRequest");
@@ -100,6 +102,9 @@ struct LoggedRequest {
     table.field("partition", partition, "The first partition that the request names.");
     table.field("group", group, "The group that the request names.");
     table.field("transactional_id", transactional_id, "The transactional id that the request names.");
+    table.field("error_code", error_code,
+                "The first error code in the response, or 0. It is absent while no response has left.");
+    table.field("error", error, "The name of that error. It is absent without one.");
   }
 };
 
@@ -118,6 +123,9 @@ LoggedRequest logged_request(const kafka::SeenRequest& seen) {
   if (seen.partition >= 0) out.partition = seen.partition;
   if (!seen.group.empty()) out.group = seen.group;
   if (!seen.transactional_id.empty()) out.transactional_id = seen.transactional_id;
+  if (seen.error) out.error_code = static_cast<std::int32_t>(*seen.error);
+  if (seen.error && *seen.error != kafka::ErrorCode::kNone)
+    out.error = std::string(kafka::error_name(*seen.error));
   return out;
 }
 

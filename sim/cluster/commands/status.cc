@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/cluster/commands/access.h"
+#include "sim/cluster/commands/incidents.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
@@ -294,6 +295,7 @@ Subject status_commands() {
               .route("GET", "/v1/finding"),
           query<&get_warnings>("warnings", "Returns what was accepted without effect, or is not implemented.")
               .route("GET", "/v1/warnings"),
+          incidents_query(),
           acls_query(),
           quotas_query(),
           reset_command(),

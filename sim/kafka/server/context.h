@@ -47,6 +47,7 @@ struct RequestContext {
   ConnectionState& connection;
   const Request& request;
   std::string_view client_id;
+  std::uint64_t logged_number = 0;  // It is 0 unless the RequestLog has the request.
 
   Version version() const { return request.version(); }
   template <class T>

@@ -18,14 +18,19 @@ void RequestLog::clear() {
   dropped_ = 0;
 }
 
-void RequestLog::add(SeenRequest request) {
-  if (!on()) return;
+std::uint64_t RequestLog::add(SeenRequest request) {
+  if (!on()) return 0;
   request.number = ++last_;
   if (seen_.size() >= limit_) {
     seen_.pop_front();
     ++dropped_;
   }
   seen_.push_back(std::move(request));
+  return last_;
+}
+
+void RequestLog::note_response(std::uint64_t number, ErrorCode error) {
+  if (!seen_.empty() && number >= seen_.front().number) seen_[number - seen_.front().number].error = error;
 }
 
 bool ApiCaps::allows(std::int16_t api_key, schema::Version version) const {

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "sim/kafka/wire/messages/api_versions.h"
@@ -28,7 +29,8 @@ struct SeenRequest {
   std::int32_t partition = -1;
   std::string group;
   std::string transactional_id;
-  std::string denials;  // With a response, it says what the authorizer has denied the request.
+  std::string denials;             // With a response, it says what the authorizer has denied the request.
+  std::optional<ErrorCode> error;  // In the log, it is the first one of the response that has left.
 };
 
 // Off until somebody asks for it; then the last `limit` requests.
@@ -39,7 +41,9 @@ class RequestLog {
   // Keeps what was seen.
   void stop() noexcept { limit_ = 0; }
   void clear();
-  void add(SeenRequest request);
+  // Returns the request's number, or 0 while the log is off.
+  std::uint64_t add(SeenRequest request);
+  void note_response(std::uint64_t number, ErrorCode error);
   const std::deque<SeenRequest>& seen() const noexcept { return seen_; }
   std::uint64_t dropped() const noexcept { return dropped_; }
 

@@ -365,7 +365,7 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
   if (Controls* controls = service_.controls()) {
     auto subject = controls->certificate_subjects.extract(connection.id);
     if (!subject.empty()) connection.certificate_subject = std::move(subject.mapped());
-    if (controls->requests.on()) controls->requests.add(seen_request(context));
+    if (controls->requests.on()) context.logged_number = controls->requests.add(seen_request(context));
   }
   observe(process_.kernel(), events::KafkaArrival{context});
   if (admitted == Admission::wrong_state) {
@@ -517,6 +517,10 @@ bool KafkaServer::send(ByteStream& stream, const RequestContext& context, const 
     return false;
   }
   process_.trace("kafka.answer"_label, context.connection.id, context.request.api->key, total_size(*bytes));
+  if (context.logged_number != 0) {
+    service_.controls()->requests.note_response(context.logged_number,
+                                                first_error(reply.body.table(), reply.body.object()));
+  }
   stream.write(std::move(*bytes));
   return true;
 }

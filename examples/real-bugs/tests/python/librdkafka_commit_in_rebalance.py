@@ -28,7 +28,8 @@ with wavetank.start(topics=["orders:4"]) as tank:
 
     while not second.assignment():
         first.poll(0.05), second.poll(0.05)
-    rejected = "".join(line for line in tank.story().splitlines() if "ILLEGAL_GENERATION" in line)
+    fences = tank.api.get_incidents(kind="generation_fence")["incidents"]
+    rejected = [fence["api"] for fence in fences if fence["error"] == "ILLEGAL_GENERATION"]
     first.close(), second.close()
     assert "OffsetCommit" in rejected
     assert "SyncGroup" not in rejected, "the member has dropped its generation"

@@ -47,6 +47,7 @@ class ClassicGroup final : public Group {
   std::string_view state_name() const override { return classic_state_name(state_); }
   std::string_view protocol_type() const override;
   bool is_empty() const override { return state_ == ClassicState::empty; }
+  std::int32_t epoch_of(const std::string&) const override { return generation_; }
   ErrorCode check_commit(const Committer& committer) override;
   ErrorCode check_fetch(std::string_view member_id, std::int32_t member_epoch) const override;
   bool subscribes_to(std::string_view topic) const override;

@@ -39,6 +39,9 @@ class HeartbeatGroup : public Group {
  public:
   const std::string& id() const final { return id_; }
   bool is_empty() const override { return member_count() == 0; }
+  std::int32_t epoch_of(const std::string& member_id) const final {
+    return membership(member_id).value_or(Membership{.epoch = -1}).epoch;
+  }
   ErrorCode check_commit(const Committer& committer) override;
   ErrorCode check_fetch(std::string_view member_id, std::int32_t member_epoch) const override;
   ErrorCode check_delete() const final {

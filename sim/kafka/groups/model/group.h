@@ -196,6 +196,8 @@ class Group {
   virtual std::string_view protocol_type() const = 0;
   virtual bool is_empty() const = 0;
   virtual std::vector<MemberView> member_views() const { return {}; }
+  // Returns the generation or epoch that this member's requests must have, or -1.
+  virtual std::int32_t epoch_of(const std::string& /*member_id*/) const { return -1; }
 
   // kNone, or why this commit (or fetch, with a member) is refused. A live member shows with it that it
   // lives.

@@ -570,6 +570,14 @@ public final class Api {
     return new WarningList(call.apply("get_warnings", Map.of()));
   }
 
+  /**
+   * Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
+   * last reset.
+   */
+  public IncidentList getIncidents(GetIncidentsRequest request) {
+    return new IncidentList(call.apply("get_incidents", request.fields()));
+  }
+
   /** Lists the ACLs in the cluster's metadata. */
   public AclList getAcls(GetAclsRequest request) {
     return new AclList(call.apply("get_acls", request.fields()));
@@ -2675,6 +2683,33 @@ public final class Api {
     /** The pause between two rounds. The default is 0. */
     public RunProgramRequest everyMs(long everyMs) {
       set("every_ms", everyMs);
+      return this;
+    }
+  }
+
+  public static final class GetIncidentsRequest extends ApiObject {
+    public GetIncidentsRequest() {
+    }
+
+    /**
+     * Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
+     * generation_fence, static_member_fence, pulsar_producer_fence, leader_change, transaction_commit,
+     * transaction_abort, loss, fault, refusal.
+     */
+    public GetIncidentsRequest kind(String kind) {
+      set("kind", kind);
+      return this;
+    }
+
+    /** Only incidents of this topic. */
+    public GetIncidentsRequest topic(String topic) {
+      set("topic", topic);
+      return this;
+    }
+
+    /** Only incidents of this client. */
+    public GetIncidentsRequest clientId(String clientId) {
+      set("client_id", clientId);
       return this;
     }
   }
@@ -5008,6 +5043,16 @@ public final class Api {
     public String transactionalId() {
       return get("transactional_id", ApiObject::asString);
     }
+
+    /** The first error code in the response, or 0. It is absent while no response has left. */
+    public Integer errorCode() {
+      return get("error_code", ApiObject::asInteger);
+    }
+
+    /** The name of that error. It is absent without one. */
+    public String error() {
+      return get("error", ApiObject::asString);
+    }
   }
 
   public static final class RequestList extends ApiObject {
@@ -5439,6 +5484,115 @@ public final class Api {
     }
   }
 
+  public static final class IncidentState extends ApiObject {
+    IncidentState(Object json) {
+      super(json);
+    }
+
+    /**
+     * What has happened. It is one of storage_fence, leader_epoch_fence, producer_fence, generation_fence,
+     * static_member_fence, pulsar_producer_fence, leader_change, transaction_commit, transaction_abort, loss,
+     * fault, refusal.
+     */
+    public String kind() {
+      return get("kind", ApiObject::asString);
+    }
+
+    /** The virtual time of its first occurrence, since 1970. */
+    public long timeNs() {
+      return get("time_ns", ApiObject::asLong);
+    }
+
+    /** The same for its last occurrence. */
+    public long lastTimeNs() {
+      return get("last_time_ns", ApiObject::asLong);
+    }
+
+    /**
+     * How often it has occurred. Each change of a leader and each end of a transaction has an entry of its
+     * own.
+     */
+    public long count() {
+      return get("count", ApiObject::asLong);
+    }
+
+    /** The broker at which it has happened, the new leader, or -1. */
+    public int broker() {
+      return get("broker", ApiObject::asInteger);
+    }
+
+    /** The topic, or an empty text. */
+    public String topic() {
+      return get("topic", ApiObject::asString);
+    }
+
+    /** The index of the partition, or -1. */
+    public int partition() {
+      return get("partition", ApiObject::asInteger);
+    }
+
+    /** The client id, the name of a Pulsar producer or consumer, or an empty text. */
+    public String clientId() {
+      return get("client_id", ApiObject::asString);
+    }
+
+    /** The id of the group, or an empty text. */
+    public String group() {
+      return get("group", ApiObject::asString);
+    }
+
+    /** The transactional id, the id of a Pulsar transaction, or an empty text. */
+    public String transaction() {
+      return get("transaction", ApiObject::asString);
+    }
+
+    /** The epoch or generation that was fenced, replaced or lost, or -1. */
+    public long epoch() {
+      return get("epoch", ApiObject::asLong);
+    }
+
+    /** The one that was valid then, or -1. */
+    public long currentEpoch() {
+      return get("current_epoch", ApiObject::asLong);
+    }
+
+    /** The Kafka API or Pulsar command, or an empty text. */
+    public String api() {
+      return get("api", ApiObject::asString);
+    }
+
+    /** The name of the error that the client gets, or an empty text. */
+    public String error() {
+      return get("error", ApiObject::asString);
+    }
+
+    /** The point at which a fault has fired, or an empty text. */
+    public String point() {
+      return get("point", ApiObject::asString);
+    }
+
+    /** The action of that fault, or an empty text. */
+    public String action() {
+      return get("action", ApiObject::asString);
+    }
+  }
+
+  public static final class IncidentList extends ApiObject {
+    IncidentList(Object json) {
+      super(json);
+    }
+
+    /** The matching incidents, in the order of their first occurrences. */
+    public List<IncidentState> incidents() {
+      return get("incidents", listOf(IncidentState::new));
+    }
+
+    /** How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000. */
+    public long dropped() {
+      return get("dropped", ApiObject::asLong);
+    }
+  }
+
   public static final class AclState extends ApiObject {
     AclState(Object json) {
       super(json);
@@ -5828,8 +5982,9 @@ public final class Api {
     }
 
     /**
-     * One of {@code lost}, {@code leader}, {@code fenced}, {@code refused}, {@code duplicate}, {@code lso},
-     * {@code silent}, {@code group} and {@code subscription}.
+     * One of {@code lost}, {@code leader}, {@code fenced}, {@code refused}, {@code duplicate}, {@code
+     * reordered}, {@code lso}, {@code silent}, {@code repeated}, {@code aborted}, {@code group} and {@code
+     * subscription}.
      */
     public String kind() {
       return get("kind", ApiObject::asString);

@@ -1,0 +1,256 @@
+#include "sim/cluster/incident_watch.h"
+
+#include <algorithm>
+
+#include "sim/broker/events.h"
+#include "sim/broker/replicated/oracle.h"
+#include "sim/cluster/kafka_fences.h"
+#include "sim/controller/events.h"
+#include "sim/controller/names.h"
+#include "sim/faults/events.h"
+#include "sim/kafka/transactions/shard.h"
+#include "sim/kafka/wire/api.h"
+#include "sim/pulsar/events.h"
+#include "sim/pulsar/handlers/outcomes.h"
+#include "sim/pulsar/transactions/transaction.h"
+#include "sim/pulsar/wire/command_types.h"
+#include "sim/pulsar/wire/commands_transaction.h"
+#include "sim/stream/events.h"
+
+namespace wt::cluster {
+namespace {
+
+constexpr std::size_t kMostRemembered = 10'000;
+
+// ClientCall has a group or a transactional id behind its word, and a topic alone.
+void name_refused_subject(std::string_view subject, Incident& refusal) {
+  constexpr std::string_view kGroup = "group ";
+  constexpr std::string_view kTransaction = "transaction ";
+  if (subject.starts_with(kGroup)) {
+    refusal.group = subject.substr(kGroup.size());
+  } else if (subject.starts_with(kTransaction)) {
+    refusal.transaction = subject.substr(kTransaction.size());
+  } else {
+    refusal.topic = subject;
+  }
+}
+
+// An operation begins with the name of its API or command, unless it is a phrase in lower case.
+void name_refused_operation(std::string_view operation, Incident& refusal) {
+  if (!operation.empty() && operation.front() >= 'A' && operation.front() <= 'Z')
+    refusal.api = operation.substr(0, operation.find(' '));
+}
+
+void name_struck_subjects(const FaultNames& names, const FaultDecision& decision, Incident& fault) {
+  const auto struck = std::ranges::find_if(names.partitions, [&decision](const FaultNames::Partition& one) {
+    return topic_matches(decision.topic, one.topic) &&
+           decision.partition.value_or(one.partition) == one.partition;
+  });
+  if (fault.topic.empty() && struck != names.partitions.end()) {
+    fault.topic = struck->topic;
+    fault.partition = struck->partition;
+  }
+  if (fault.group.empty() && !names.groups.empty()) fault.group = names.groups.front();
+  if (!names.transactional_ids.empty()) fault.transaction = names.transactional_ids.front();
+}
+
+void name_struck_request(const FaultSite& site, std::int32_t error_code, Incident& fault) {
+  if (site.point->protocol == FaultProtocol::pulsar) {
+    if (const pulsar::CommandInfo* const command = pulsar::find_command(site.api_key))
+      fault.api = command->name;
+    if (error_code != 0)
+      fault.error =
+          pulsar::server_error_name(static_cast<pulsar::ServerError>(error_code - kFirstPulsarError));
+  } else if (site.point->protocol == FaultProtocol::registry) {
+    if (error_code != 0) fault.error = "error " + std::to_string(error_code);
+  } else {
+    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(site.api_key)))
+      fault.api = api->name;
+    if (error_code != 0) fault.error = kafka::error_name(static_cast<kafka::ErrorCode>(error_code));
+  }
+}
+
+std::int64_t topic_epoch_or_none(std::optional<std::uint64_t> epoch) {
+  return epoch ? static_cast<std::int64_t>(*epoch) : -1;
+}
+
+}  // namespace
+
+IncidentWatch::IncidentWatch(Cluster& cluster)
+    : cluster_(cluster), observation_(cluster.kernel().observers(), *this) {}
+
+std::int32_t IncidentWatch::broker_of(ProcessId process) const {
+  for (const std::int32_t id : cluster_.broker_ids()) {
+    broker::Broker* const running = cluster_.broker(id);
+    if (running != nullptr && running->process().id() == process) return id;
+  }
+  return -1;
+}
+
+controller::PartitionState IncidentWatch::state_of(std::string_view topic, std::int32_t partition) const {
+  const controller::ImagePtr image = cluster_.image();
+  if (const controller::PartitionState* const state = image->partition(topic, partition)) return *state;
+  controller::PartitionState none;
+  none.leader_epoch = -1;
+  return none;
+}
+
+// The aborts and elections of a reset belong to neither test.
+void IncidentWatch::on_intervention(const events::Intervention& intervention) {
+  if (intervention.kind == Intervention::Kind::reset || intervention.kind == Intervention::Kind::reset_done)
+    list_.clear();
+}
+
+// --- refusals and faults ---
+
+void IncidentWatch::on_call_refused(const events::CallRefused& refused) {
+  Incident refusal{.kind = IncidentKind::refusal,
+                   .broker = broker_of(refused.server),
+                   .partition = refused.call.partition,
+                   .client_id = std::string(refused.call.client),
+                   .error = std::string(refused.refusal.error)};
+  name_refused_operation(refused.call.operation, refusal);
+  // The subjects of the registry are no topics.
+  if (refusal.broker >= 0) name_refused_subject(refused.call.subject, refusal);
+  add(std::move(refusal));
+}
+
+void IncidentWatch::on_fault_hit(const events::FaultHit& hit) {
+  if (!hit.fault) return;
+  const FaultSite& site = hit.site;
+  const bool responds = hit.fault.is(FaultAction::answer) || hit.fault.is(FaultAction::answer_after);
+  if (responds && site.point->request == FaultRequest::produce) {
+    // The entries of handlers that have died stay behind.
+    if (injected_.size() == kMostRemembered) injected_.erase(injected_.begin());
+    injected_[site.connection] = hit.fault.error_code;
+  }
+  Incident fault{.kind = IncidentKind::fault,
+                 .broker = site.broker,
+                 .topic = std::string(site.topic),
+                 .partition = site.partition,
+                 .client_id = std::string(site.client_id),
+                 .group = std::string(site.group),
+                 .point = std::string(site.point->name),
+                 .action = std::string(fault_action_name(hit.fault.action))};
+  if (site.names != nullptr) name_struck_subjects(*site.names, hit.fault, fault);
+  name_struck_request(site, responds ? hit.fault.error_code : 0, fault);
+  add(std::move(fault));
+}
+
+// --- logs and leaders ---
+
+void IncidentWatch::on_log_damage(const events::LogDamage& damage) {
+  const controller::PartitionState state = state_of(damage.topic, damage.partition);
+  add({.kind = IncidentKind::loss,
+       .broker = state.leader,
+       .topic = std::string(damage.topic),
+       .partition = damage.partition,
+       .current_epoch = state.leader_epoch});
+}
+
+void IncidentWatch::on_log_loss(const events::LogLoss& lost) {
+  if (lost.has_grown) return;
+  add({.kind = IncidentKind::loss,
+       .broker = broker_of(lost.server),
+       .topic = lost.loss.topic,
+       .partition = lost.loss.partition,
+       .epoch = lost.loss.leader_epoch,
+       .current_epoch = state_of(lost.loss.topic, lost.loss.partition).leader_epoch});
+}
+
+void IncidentWatch::on_metadata_commit(const events::MetadataCommit& commit) {
+  const auto compare = [this](const controller::TopicState* before, const controller::TopicState* now) {
+    if (before == nullptr || now == nullptr) return;
+    for (std::int32_t index = 0; index < std::min(before->partition_count(), now->partition_count());
+         ++index) {
+      const controller::PartitionState& former = *before->partition(index);
+      const controller::PartitionState& present = *now->partition(index);
+      if (present.leader == former.leader) continue;
+      add({.kind = IncidentKind::leader_change,
+           .broker = present.leader,
+           .topic = now->name,
+           .partition = index,
+           .epoch = former.leader_epoch,
+           .current_epoch = present.leader_epoch});
+    }
+  };
+  controller::MetadataImage::for_each_changed_topic(commit.before, commit.now, compare);
+}
+
+// --- fences ---
+
+void IncidentWatch::on_append_fenced(const events::AppendFenced& fence) {
+  const broker::PartitionIdentity& place = fence.leader.identity();
+  add({.kind = IncidentKind::storage_fence,
+       .broker = place.broker,
+       .topic = place.topic,
+       .partition = place.index,
+       .epoch = fence.leader_epoch,
+       .current_epoch = state_of(place.topic, place.index).leader_epoch});
+}
+
+void IncidentWatch::on_kafka_handled(const events::KafkaHandled& handled) {
+  injected_.erase(handled.request.connection.id);
+  for (Incident& fence : fences_in(handled)) add(std::move(fence));
+}
+
+void IncidentWatch::on_stale_producer(const events::StaleProducer& stale) {
+  const auto injected = injected_.find(stale.request.connection.id);
+  if (injected != injected_.end() && injected->second == static_cast<std::int32_t>(stale.error)) return;
+  add(producer_fence_of(cluster_, stale));
+}
+
+void IncidentWatch::on_pulsar_fence(const events::PulsarFence& fence) {
+  const broker::PartitionIdentity& place = fence.leader.identity();
+  add({.kind = IncidentKind::pulsar_producer_fence,
+       .broker = place.broker,
+       .topic = place.topic,
+       .partition = place.index,
+       .client_id = std::string(fence.producer),
+       .epoch = topic_epoch_or_none(fence.producer_epoch),
+       .current_epoch = topic_epoch_or_none(fence.topic_epoch),
+       .error = pulsar::server_error_name(pulsar::ServerError::producer_fenced)});
+}
+
+// --- ends of transactions ---
+
+// A coordinator writes only when it has loaded its log, which may be an earlier run's or may have been cut.
+void IncidentWatch::on_transaction_write(const events::TransactionWrite& write) {
+  const broker::ReplayedLog& log = write.shard.log();
+  LogPosition& known = transaction_logs_[log.partition().identity().index];
+  if (log.leader_epoch() > known.coordinator_epoch) known = {log.leader_epoch(), log.applied_offset()};
+}
+
+// A decision counts when it is first read, which a successor does if its writer has died.
+void IncidentWatch::on_transaction_change(const events::TransactionChange& change) {
+  const kafka::Transaction& decided = change.entry.now;
+  if (!kafka::is_preparing(decided.state)) return;
+  const broker::ReplayedLog& log = change.shard.log();
+  const auto known = transaction_logs_.find(log.partition().identity().index);
+  if (known == transaction_logs_.end() || log.applied_offset() < known->second.offset) return;
+  known->second.offset = log.applied_offset() + 1;
+  const bool commits = decided.state == kafka::TransactionState::prepare_commit;
+  add({.kind = commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
+       .broker = change.shard.host().id(),
+       .transaction = std::string(change.transactional_id),
+       .current_epoch = decided.producer.epoch});
+}
+
+// The decision and the completion are both reported, unless a coordinator finds one of them in its log.
+void IncidentWatch::on_pulsar_transaction_change(const events::PulsarTransactionChange& change) {
+  if (change.kind != events::PulsarTransactionChange::Kind::new_status ||
+      change.status == pulsar::TxnStatus::open)
+    return;
+  std::set<std::uint64_t>& ended = ended_in_pulsar_[change.id.coordinator];
+  if (ended.contains(change.id.sequence)) return;
+  if (ended.size() == kMostRemembered) ended.erase(ended.begin());
+  ended.insert(change.id.sequence);
+  const bool commits =
+      change.status == pulsar::TxnStatus::committing || change.status == pulsar::TxnStatus::committed;
+  const std::string log_name = controller::kafka_topic_name(controller::kPulsarCoordinatorTopic);
+  add({.kind = commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
+       .broker = state_of(log_name, static_cast<std::int32_t>(change.id.coordinator)).leader,
+       .transaction = change.id.text()});
+}
+
+}  // namespace wt::cluster

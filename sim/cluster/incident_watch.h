@@ -1,0 +1,57 @@
+// Turns the events of a cluster into its incidents. It takes no event that a healthy produce reports on the
+// fast path.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "sim/cluster/cluster.h"
+#include "sim/cluster/incident_list.h"
+#include "sim/kernel/observer.h"
+
+namespace wt::cluster {
+
+class IncidentWatch final : public Observer {
+ public:
+  explicit IncidentWatch(Cluster& cluster);
+
+  const IncidentList& list() const noexcept { return list_; }
+
+  void on_intervention(const events::Intervention& intervention) override;
+  void on_call_refused(const events::CallRefused& refused) override;
+  void on_fault_hit(const events::FaultHit& hit) override;
+  void on_log_damage(const events::LogDamage& damage) override;
+  void on_log_loss(const events::LogLoss& lost) override;
+  void on_metadata_commit(const events::MetadataCommit& commit) override;
+  void on_append_fenced(const events::AppendFenced& fence) override;
+  void on_kafka_handled(const events::KafkaHandled& handled) override;
+  void on_stale_producer(const events::StaleProducer& stale) override;
+  void on_transaction_write(const events::TransactionWrite& write) override;
+  void on_transaction_change(const events::TransactionChange& change) override;
+  void on_pulsar_fence(const events::PulsarFence& fence) override;
+  void on_pulsar_transaction_change(const events::PulsarTransactionChange& change) override;
+
+ private:
+  // The records of a transaction log before `offset` are no news, whichever coordinator replays them.
+  struct LogPosition {
+    std::int32_t coordinator_epoch = -1;
+    std::int64_t offset = 0;
+  };
+
+  void add(Incident incident) { list_.add(std::move(incident), cluster_.kernel().now()); }
+  std::int32_t broker_of(ProcessId process) const;
+  // Returns a state without a leader and an epoch if there is no such partition.
+  controller::PartitionState state_of(std::string_view topic, std::int32_t partition) const;
+
+  Cluster& cluster_;
+  IncidentList list_;
+  // The errors that rules have put into the Produce responses that handlers are making, by connection.
+  std::map<std::uint64_t, std::int32_t> injected_;
+  std::map<std::int32_t, LogPosition> transaction_logs_;              // by partition
+  std::map<std::uint64_t, std::set<std::uint64_t>> ended_in_pulsar_;  // the latest ones of each coordinator
+  Observation observation_;
+};
+
+}  // namespace wt::cluster
