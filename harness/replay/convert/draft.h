@@ -114,4 +114,11 @@ class Draft {
 std::unique_ptr<Observer> watch_kafka_clients(Draft& draft);
 std::unique_ptr<Observer> watch_pulsar_clients(Draft& draft);
 
+// Returns the command for a rule that does once what `rule` did at its hit number `hits`.
+json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAction action);
+bool is_inside_write(std::uint64_t point_hash);
+
+// Reads the list `records` of a command or a response.
+Records records_in(const json::object& from, const std::string& topic);
+
 }  // namespace wt::harness::convert
