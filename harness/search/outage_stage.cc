@@ -92,7 +92,7 @@ bool strikes_recovery(const Step& step, bool follows_kill) {
   if (kind == Kind::kill_after) return follows_kill && role == Role::write;
   if (kind == Kind::rebalance || kind == Kind::evict)
     return follows_kill && role != Role::write && role != Role::commit;
-  const bool is_of_transaction = api.ends_with("Txn") || api.ends_with("TXN");
+  const bool is_of_transaction = requests::traits_of(api).has(requests::steps_transaction);
   if ((kind != Kind::retriable && kind != Kind::lost_response) || is_of_transaction) return false;
   return follows_kill ? role == Role::other || role == Role::lookup : role == Role::other && api != "Fetch";
 }

@@ -21,8 +21,7 @@ bool belongs_in_timeline(const ClientRequest& request) {
   const faults::RequestRow* const row = faults::find_request(request.api);
   const bool is_telling_error = row != nullptr && row->role != faults::Role::lookup &&
                                 !request.error.empty() && request.error != "MEMBER_ID_REQUIRED";
-  const bool gives_up =
-      request.api == "LeaveGroup" || request.api == "CLOSE_CONSUMER" || request.api.starts_with("REDELIVER");
+  const bool gives_up = request.traits().has(requests::gives_up);
   const bool only_fetches = request.api == "ShareFetch" && request.details.empty();
   return request.hit || is_telling_error || gives_up || (faults::changes_state(request.api) && !only_fetches);
 }

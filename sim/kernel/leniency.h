@@ -18,7 +18,7 @@ inline void warn_leniently(Kernel& kernel, const std::string& name, const std::s
 
 // Says that a client has been spared what a real broker would have lost, refused or repeated.
 inline void warn_of_difference(Kernel& kernel, const std::string& name, const std::string& sentence) {
-  warn_leniently(kernel, "difference." + name, sentence);
+  kernel.warnings().add_difference("difference." + name, sentence, kernel.now());
 }
 
 }  // namespace wt

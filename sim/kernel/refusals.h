@@ -26,6 +26,12 @@ inline void trace_reason(Process& process, std::string_view subject, std::string
   observe(process, events::RefusalReason{process.id(), subject, error, reason});
 }
 
+// The same, without a record in the trace.
+inline void explain_refusal(Process& process, std::string_view subject, std::string_view error,
+                            std::string_view reason) {
+  observe(process, events::RefusalReason{process.id(), subject, error, reason});
+}
+
 // A refusal is `about` this if its client has forgotten its member id.
 inline std::string connection_name(std::uint64_t connection) {
   return "connection " + std::to_string(connection);

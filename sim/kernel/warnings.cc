@@ -23,8 +23,21 @@ void Warnings::add(std::string_view name, std::string_view message, TimeNs now_n
     ++failures_;
     last_failure_ = warning.message;
   }
+  count(std::move(warning));
+}
+
+void Warnings::add_difference(std::string_view name, std::string_view message, TimeNs now_ns) {
+  count({.name = bounded(name),
+         .message = bounded(message),
+         .time_ns = now_ns,
+         .count = 1,
+         .has_spared_client = true});
+}
+
+void Warnings::count(Warning warning) {
   if (all_.size() >= kMaxNames && !index_by_name_.contains(warning.name)) {
     warning.name = kOverflowName;
+    warning.has_spared_client = false;
     warning.message = "There are more than " + std::to_string(kMaxNames) +
                       " different warnings. The rest are only counted.";
   }

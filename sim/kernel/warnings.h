@@ -28,6 +28,7 @@ struct Warning {
   std::string message;  // It is the sentence of the first occurrence.
   TimeNs time_ns = 0;
   std::uint64_t count = 0;
+  bool has_spared_client = false;  // A real broker would have lost, refused or repeated something.
 };
 
 class Warnings {
@@ -43,6 +44,8 @@ class Warnings {
 
   // `refused` says that the caller has reported it as an error, so that it need not fail a strict run.
   void add(std::string_view name, std::string_view message, TimeNs now_ns, bool refused);
+  // Adds one with Warning::has_spared_client, which never fails a strict run.
+  void add_difference(std::string_view name, std::string_view message, TimeNs now_ns);
 
   // They are in the order of their first occurrence.
   const std::vector<Warning>& all() const noexcept { return all_; }
@@ -56,6 +59,8 @@ class Warnings {
   void forget(std::uint64_t observer) { observers_.erase(observer); }
 
  private:
+  void count(Warning warning);
+
   std::vector<Warning> all_;
   std::map<std::string, std::size_t, std::less<>> index_by_name_;
   std::map<std::uint64_t, std::function<void(const Warning&)>> observers_;

@@ -7,6 +7,7 @@
 #include "harness/check/judge/final_logs.h"
 #include "harness/check/judge/models.h"
 #include "harness/core/journal/json_access.h"
+#include "sim/clients/request_traits.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -49,8 +50,8 @@ class ResponseModel {
   // Returns what is wrong with the response, or nothing.
   std::string check() {
     const std::string& api = exchange_.api;
-    if (api.ends_with("GroupDescribe") || api == "DescribeGroups") return check_groups();
-    if (api.ends_with("Transactions")) return check_transactions();
+    if (requests::traits_of(api).has(requests::describes_groups)) return check_groups();
+    if (requests::traits_of(api).has(requests::describes_transactions)) return check_transactions();
     const value& topic = sole_item(response_, api == "Fetch" ? "responses" : "topics");
     const value& told = sole_item(topic, "partitions");
     const value& asked = sole_item(sole_item(request_, "topics"), "partitions");

@@ -8,6 +8,7 @@
 #include "harness/check/judge/exchanges.h"
 #include "harness/check/judge/final_logs.h"
 #include "harness/check/witness/request_watch.h"
+#include "sim/clients/request_traits.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -58,8 +59,7 @@ class ShareOffsetModel {
 
   void note(const History::Exchange& exchange) {
     const std::string& api = exchange.api;
-    if (absl::StrContains(api, "Describe") || (api != "DeleteGroups" && !absl::StrContains(api, "Share")))
-      return;
+    if (!requests::traits_of(api).has(requests::changes_share_group | requests::loads_share_state)) return;
     const object request = parsed_body(exchange.request);
     const object response = parsed_body(exchange.response);
     if (check::fate_of_request(response, "", {"", clients::kEveryPartition}) == clients::Fate::refused)

@@ -63,7 +63,7 @@ bool Roles::is_service(const ClientRequest& request) const {
     });
   }
   // The commands for a Pulsar coordinator name no producer and no consumer.
-  if (request.pulsar && request.api.ends_with("_TXN"))
+  if (request.pulsar && request.traits().has(requests::steps_transaction))
     prefer(candidates, [](const Activity& one) { return one.in_pulsar_transaction; });
   return common_side(std::move(candidates), request) == Side::service;
 }

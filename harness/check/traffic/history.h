@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/core/simulation/run_event.h"
+#include "sim/clients/request_traits.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::traffic {
@@ -45,13 +46,12 @@ struct ClientRequest {
   // A client library's own retry of a write has the same value here, and a new send of the application not.
   std::uint64_t fingerprint = 0;
 
-  bool writes() const { return api == "Produce" || api == "SEND"; }
+  const requests::Traits& traits() const { return requests::traits_of(api); }
+  bool writes() const { return traits().role == requests::Role::write; }
   // A member of a share group acknowledges with either request.
-  bool shares() const { return api == "ShareFetch" || api == "ShareAcknowledge"; }
-  bool commits() const {
-    return api == "OffsetCommit" || api == "TxnOffsetCommit" || api == "ACK" || shares();
-  }
-  bool reads() const { return api == "Fetch" || api == "SUBSCRIBE" || api == "FLOW" || commits(); }
+  bool shares() const { return traits().has(requests::in_share_session); }
+  bool commits() const { return traits().role == requests::Role::commit || shares(); }
+  bool reads() const { return traits().has(requests::asks_for_records) || commits(); }
 };
 
 struct RecordPosition {

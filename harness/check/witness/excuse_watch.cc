@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/clients/kafka_client.h"
+#include "sim/clients/request_traits.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/wire/api.h"
@@ -47,57 +48,41 @@ constexpr AnomalyKinds kOfSchemas(Kind::schema);
 enum class Target : std::uint8_t { group, share_group, transaction, partition, cluster };
 
 struct InterferenceRow {
-  std::string_view api;
+  bool (*concerns)(const requests::Traits&);
   Target target;
   AnomalyKinds kinds;
 };
 
+template <std::uint32_t kWanted>
+bool has_any_trait(const requests::Traits& request) {
+  return request.has(kWanted);
+}
+
+bool commits_offsets(const requests::Traits& request) {
+  return request.role == requests::Role::commit && !request.has(requests::in_share_session);
+}
+
 constexpr auto kInterferences = std::to_array<InterferenceRow>({
-    {"OffsetCommit", Target::group, kAfterFalseOffset},
-    {"TxnOffsetCommit", Target::group, kAfterFalseOffset},
-    {"OffsetDelete", Target::group, AnomalyKinds(Kind::rewound)},
-    {"DeleteGroups", Target::group, AnomalyKinds(Kind::rewound)},
-    {"DeleteGroups", Target::share_group, kOfShareGroups},
-    {"ShareGroupHeartbeat", Target::share_group, kOfShareGroups},
-    {"ShareFetch", Target::share_group, kOfShareGroups},
-    {"ShareAcknowledge", Target::share_group, kOfShareGroups},
-    {"AlterShareGroupOffsets", Target::share_group, kOfShareGroups},
-    {"DeleteShareGroupOffsets", Target::share_group, kOfShareGroups},
-    {"InitializeShareGroupState", Target::share_group, kOfShareGroups},
-    {"WriteShareGroupState", Target::share_group, kOfShareGroups},
-    {"DeleteShareGroupState", Target::share_group, kOfShareGroups},
-    {"InitProducerId", Target::transaction, kAfterFalseOutcome},
-    {"AddPartitionsToTxn", Target::transaction, kAfterFalseOutcome},
-    {"AddOffsetsToTxn", Target::transaction, kAfterFalseOutcome},
-    {"EndTxn", Target::transaction, kAfterFalseOutcome},
-    {"WriteTxnMarkers", Target::partition, kAfterFalseOutcome},
-    {"UpdateFeatures", Target::cluster, AnomalyKinds(Kind::unapplied)},
+    {commits_offsets, Target::group, kAfterFalseOffset},
+    {has_any_trait<requests::deletes_offsets>, Target::group, AnomalyKinds(Kind::rewound)},
+    {has_any_trait<requests::changes_share_group>, Target::share_group, kOfShareGroups},
+    {has_any_trait<requests::starts_producer | requests::steps_transaction>, Target::transaction,
+     kAfterFalseOutcome},
+    {has_any_trait<requests::writes_markers>, Target::partition, kAfterFalseOutcome},
+    {has_any_trait<requests::changes_features>, Target::cluster, AnomalyKinds(Kind::unapplied)},
 });
 
-// What a forged response to a request can cause. Any other one misleads a consumer or an admin client.
-constexpr auto kForgeries = std::to_array<std::pair<std::string_view, AnomalyKinds>>({
-    {"Produce", kAfterFalseWrite},
-    {"SEND", kAfterFalseWrite},
-    // These responses can give a producer the id and the epoch with which it writes on.
-    {"InitProducerId", kAfterFalseWrite | kAfterFalseOutcome},
-    {"EndTxn", kAfterFalseWrite | kAfterFalseOutcome},
-    {"PRODUCER", kAfterFalseWrite | kOfSchemas},
-    {"AddPartitionsToTxn", kAfterFalseOutcome},
-    {"AddOffsetsToTxn", kAfterFalseOutcome},
-    {"TxnOffsetCommit", kAfterFalseOutcome},
-    {"NEW_TXN", kAfterFalseOutcome},
-    {"ADD_PARTITION_TO_TXN", kAfterFalseOutcome},
-    {"ADD_SUBSCRIPTION_TO_TXN", kAfterFalseOutcome},
-    {"END_TXN", kAfterFalseOutcome},
-    // A client that is misled about its way only fails or tries again.
-    {"ApiVersions", AnomalyKinds()},
-    {"Metadata", AnomalyKinds()},
-    {"FindCoordinator", AnomalyKinds()},
-    {"CONNECT", AnomalyKinds()},
-    {"LOOKUP", AnomalyKinds()},
-    {"PARTITIONED_METADATA", AnomalyKinds()},
-
-});
+// Returns what a forged response to the request can cause.
+AnomalyKinds kinds_after_forgery(const requests::Traits& request, bool is_pulsar) {
+  if (request.role == requests::Role::write) return kAfterFalseWrite;
+  if (request.has(requests::starts_producer))
+    return kAfterFalseWrite | (is_pulsar ? kOfSchemas : kAfterFalseOutcome);
+  if (request.has(requests::steps_transaction | requests::commits_in_transaction)) return kAfterFalseOutcome;
+  // A client that is misled about its way only fails or tries again.
+  if (request.has(requests::finds_way)) return AnomalyKinds();
+  // Any other response misleads a consumer or an admin client.
+  return kAfterFalseOffset | kAfterFalsePosition | kOfSchemas | AnomalyKinds(Kind::unapplied);
+}
 
 // An error after which clients retry is always true, and so is almost any other before the request is carried
 // out. The witness sees the registry's responses before a rule can replace them.
@@ -159,12 +144,9 @@ void ExcuseWatch::see_fault(const FaultSite& site, const FaultDecision& fault) {
 }
 
 void ExcuseWatch::see_forgery(const FaultSite& site, const FaultDecision& fault) {
-  const auto* const row =
-      std::ranges::find_if(kForgeries, [&site](const auto& one) { return one.first == request_at(site); });
   Excuse excuse{Gap::waived, "a rule has forged a response",
-                row != kForgeries.end()
-                    ? row->second
-                    : kAfterFalseOffset | kAfterFalsePosition | kOfSchemas | AnomalyKinds(Kind::unapplied)};
+                kinds_after_forgery(requests::traits_of(request_at(site)),
+                                    site.point->protocol == FaultProtocol::pulsar)};
   std::vector<Place> places = site.names == nullptr ? std::vector<Place>() : named_places(*site.names);
   if (places.empty()) places.push_back(affected_place({std::string(site.topic), site.partition}));
   std::erase_if(places, [&fault](const Place& place) {
@@ -188,7 +170,9 @@ void ExcuseWatch::see_forgery(const FaultSite& site, const FaultDecision& fault)
 }
 
 bool ExcuseWatch::can_interfere(std::int16_t api_key) {
-  return std::ranges::count(kInterferences, kafka::find_api(api_key)->name, &InterferenceRow::api) > 0;
+  const requests::Traits& traits = requests::traits_of(kafka::find_api(api_key)->name);
+  return std::ranges::any_of(kInterferences,
+                             [&traits](const InterferenceRow& row) { return row.concerns(traits); });
 }
 
 void ExcuseWatch::add_unless_refused(const kafka::RequestContext& request, Excuse excuse) {
@@ -210,7 +194,7 @@ void ExcuseWatch::see_request(const kafka::RequestContext& request, const FaultN
   const Place anywhere("", kEveryPartition);
   const std::vector<Place> places = names.partitions.empty() ? std::vector{anywhere} : named_places(names);
   for (const InterferenceRow& row : kInterferences) {
-    if (row.api != api) continue;
+    if (!row.concerns(requests::traits_of(api))) continue;
     switch (row.target) {
       case Target::group:
         for (const std::string& group : names.groups) {

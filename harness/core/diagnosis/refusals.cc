@@ -68,11 +68,6 @@ void Refusals::explain(Streak& next, ProcessId server) {
   if (next.reason.empty() && next.error == "NOT_COORDINATOR")
     next.reason =
         absl::StrCat("it asked ", server_name(cluster_.kernel(), server), ", which is not the coordinator");
-  if (next.reason.empty() && next.operation == "DeleteRecords" && next.error == "POLICY_VIOLATION") {
-    const broker::Partition* const log = leader_log(cluster_, next.subject, next.partition);
-    if (log != nullptr && !log->settings().segments.deletable)
-      next.reason = "the topic's cleanup.policy does not include delete";
-  }
   name_deletion(next);
   const auto absence = next.about.empty() ? absences_.end() : absences_.find(next.about);
   if (absence != absences_.end())

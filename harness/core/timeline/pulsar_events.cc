@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "harness/core/text/text.h"
+#include "sim/clients/request_traits.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kafka/wire/trace_text.h"
 #include "sim/pulsar/handlers/outcomes.h"
@@ -43,9 +44,7 @@ std::string command_name(std::int32_t type) {
 }
 
 bool is_routine(CommandType type) {
-  return type == CommandType::connect || type == CommandType::flow || type == CommandType::lookup ||
-         type == CommandType::partitioned_metadata || type == CommandType::get_last_message_id ||
-         type == CommandType::get_topics_of_namespace;
+  return requests::traits_of(type).has(requests::is_routine);
 }
 
 std::string place_of(std::string_view topic, std::int32_t number, std::string_view subscription) {

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "harness/core/text/text.h"
+#include "sim/clients/request_traits.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/api.h"
@@ -39,15 +40,6 @@ Content content_of(const std::vector<messaging::Batch>& batches, std::int64_t fr
                            : std::clamp<std::int64_t>(end - first, 0, header.record_count);
   }
   return content;
-}
-
-bool is_routine(std::string_view api) {
-  constexpr auto kRoutine = std::to_array<std::string_view>(
-      {"Fetch", "Heartbeat", "ConsumerGroupHeartbeat", "Metadata", "FindCoordinator", "ApiVersions",
-       "OffsetFetch", "StreamsGroupHeartbeat", "ShareGroupHeartbeat", "GetTelemetrySubscriptions",
-       "PushTelemetry"});
-  return api.starts_with("List") || api.find("Describe") != std::string_view::npos ||
-         std::find(kRoutine.begin(), kRoutine.end(), api) != kRoutine.end();
 }
 
 // Returns " and 2 more" for 5 things of which 3 are named.
@@ -180,7 +172,7 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   RequestPhrase out;
   std::string offsets;
   out.text = api == nullptr ? "request" : api->name;
-  out.routine = is_routine(out.text);
+  out.routine = requests::traits_of(out.text).has(requests::is_routine);
   out.group = seen.group;
   if (!seen.topic.empty()) out.text += " " + seen.topic;
   if (!seen.topic.empty() && seen.partition >= 0) out.text += "-" + std::to_string(seen.partition);

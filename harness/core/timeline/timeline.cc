@@ -16,8 +16,12 @@
 #include "harness/core/timeline/request_events.h"
 #include "harness/core/timeline/schema_events.h"
 #include "harness/core/timeline/topic_events.h"
+#include "sim/cluster/commands/command.h"
 
 namespace wt::harness {
+
+using cluster::commands::has_trait;
+using cluster::commands::Trait;
 
 struct Timeline::Writers {
   Writers(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
@@ -155,9 +159,9 @@ void Timeline::on_execute(std::string_view request) {
   cluster::Fields fields(command_);
   const std::string name = fields.text("do", "");
   // Some commands change nothing, and of topics the controller's event says more.
-  const bool is_quiet = name.empty() || name == "track_requests" || name == "clear_requests" ||
-                        name == "read_records" || name == "create_topic" || name == "delete_topic" ||
-                        name == "dump" || (name == "load" && fields.flag("more", false));
+  const bool is_quiet = name.empty() || has_trait(name, Trait::only_reads) ||
+                        has_trait(name, Trait::changes_topics) ||
+                        (name == "load" && fields.flag("more", false));
   if (name == "load") {
     for (const char* const bulk : {"data", "data_base64", "transfer"}) command_.erase(bulk);
   }
@@ -170,7 +174,8 @@ void Timeline::on_executed(std::string_view response) {
   if (cluster_.controls().requests.on() && !follows_requests_) follow_requests();
   if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
   if (command_event_ == 0) return;
-  if (!failed && cluster::Fields(command).text("do", "") == "reset" && diagnosis_) diagnosis_->forget();
+  if (!failed && has_trait(cluster::Fields(command).text("do", ""), Trait::resets) && diagnosis_)
+    diagnosis_->forget();
   // A response that is too long to be parsed here has too much in it for a line of the timeline.
   const StatusOr<cluster::json::object> fields = cluster::parse_object(response);
   if (!fields.ok()) return;

@@ -7,6 +7,8 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "sim/clients/request_traits.h"
+
 namespace wt::harness::faults {
 
 // Within each subject, the kinds that find the most come first.
@@ -253,16 +255,23 @@ inline constexpr KindSet kBrokerFailures = kinds_with(fails_broker);
 inline constexpr KindSet kOutageStage = kinds_with(of_outage_stage);
 inline constexpr KindSet kHandovers = {Kind::sigterm, Kind::second_instance};
 
-// What a request means to a program.
-enum class Role : std::uint8_t { write, commit, transaction_end, heartbeat, other, lookup };
+using requests::Role;
 
 struct RequestRow {
+  constexpr RequestRow(std::string_view api, std::string_view error, KindSet real,
+                       KindSet in_virtual_time = {})
+      : name(api), retriable_error(error), kinds(real), virtual_kinds(in_virtual_time) {
+    const auto command = std::ranges::find(requests::kPulsarRows, api, &requests::Row::name);
+    is_pulsar = command != requests::kPulsarRows.end();
+    role = is_pulsar ? command->traits.role : requests::of_kafka_api(api).role;
+  }
+
   std::string_view name;
-  bool is_pulsar;
-  Role role;
+  bool is_pulsar = false;
+  Role role = Role::other;
   std::string_view retriable_error;  // A real broker can give this error to that request.
   KindSet kinds;
-  KindSet virtual_kinds{};  // In real time these would mostly wait for a client's timeout.
+  KindSet virtual_kinds;  // In real time these would mostly wait for a client's timeout.
 
   bool changes_state() const { return kinds.has(Kind::kill_after); }
   // A request can have each outage whose short form it can have.
@@ -271,7 +280,8 @@ struct RequestRow {
     if (kind == Kind::error_outage) return has(Kind::retriable);
     if (kind == Kind::link_outage) return has(Kind::lost_request);
     if (kind == Kind::host_failure) return has(Kind::kill_before);
-    if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout) return name == "Produce";
+    if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout)
+      return role == Role::write && !is_pulsar;
     return (kind == Kind::broker_outage || kind == Kind::cluster_outage || kind == Kind::rolling_restart) &&
            has(Kind::crash_broker);
   }
@@ -284,86 +294,57 @@ constexpr auto request_rows() {
   constexpr KindSet kStalls = {late, lost_request};
   return std::to_array<RequestRow>({
       {"Produce",
-       false,
-       Role::write,
        "NOT_ENOUGH_REPLICAS",
        {kill_before, kill_after, stall_and_kill, refused, slow, retriable, lost_response, crash_broker,
         lagging_followers, power_failure, unclean_election},
        {evict, fence, late, timeout, lost_request}},
       {"OffsetCommit",
-       false,
-       Role::commit,
        "NOT_COORDINATOR",
        {kill_before, kill_after, evict, zombie, retriable, lost_response, crash_broker},
        kStalls},
       {"TxnOffsetCommit",
-       false,
-       Role::commit,
        "NOT_COORDINATOR",
        {kill_after, evict, zombie, retriable, lost_response},
        {kill_before, late, lost_request, crash_broker}},
       {"ShareAcknowledge",
-       false,
-       Role::commit,
        "SHARE_SESSION_NOT_FOUND",
        {kill_before, kill_after, retriable, lost_response, crash_broker},
        {evict, late, lost_request}},
       {"EndTxn",
-       false,
-       Role::transaction_end,
        "NOT_COORDINATOR",
        {kill_before, kill_after, fence, retriable, lost_response, crash_broker},
        kStalls},
-      {"Heartbeat", false, Role::heartbeat, "NOT_COORDINATOR", kFailures, {evict}},
-      {"ConsumerGroupHeartbeat", false, Role::heartbeat, "NOT_COORDINATOR", kFailures, {evict}},
-      {"ShareGroupHeartbeat", false, Role::heartbeat, "NOT_COORDINATOR", kFailures, {evict}},
-      {"Fetch",
-       false,
-       Role::other,
-       "NOT_LEADER_OR_FOLLOWER",
-       {kill_during, rebalance, retriable, lost_response}},
-      {"ShareFetch",
-       false,
-       Role::other,
-       "SHARE_SESSION_NOT_FOUND",
-       {kill_before, kill_after, retriable, lost_response}},
-      {"ListOffsets", false, Role::other, "NOT_LEADER_OR_FOLLOWER", kFailures},
-      {"OffsetFetch", false, Role::other, "NOT_COORDINATOR", kFailures},
-      {"JoinGroup", false, Role::other, "NOT_COORDINATOR", {retriable}, {lost_response}},
-      {"SyncGroup", false, Role::other, "NOT_COORDINATOR", kFailures},
-      {"InitProducerId", false, Role::other, "COORDINATOR_LOAD_IN_PROGRESS", kFailures},
-      {"AddPartitionsToTxn", false, Role::other, "NOT_COORDINATOR", kFailures},
-      {"AddOffsetsToTxn", false, Role::other, "NOT_COORDINATOR", kFailures},
-      {"Metadata", false, Role::lookup, "", {lost_response}},
-      {"FindCoordinator", false, Role::lookup, "COORDINATOR_NOT_AVAILABLE", kFailures},
+      {"Heartbeat", "NOT_COORDINATOR", kFailures, {evict}},
+      {"ConsumerGroupHeartbeat", "NOT_COORDINATOR", kFailures, {evict}},
+      {"ShareGroupHeartbeat", "NOT_COORDINATOR", kFailures, {evict}},
+      {"Fetch", "NOT_LEADER_OR_FOLLOWER", {kill_during, rebalance, retriable, lost_response}},
+      {"ShareFetch", "SHARE_SESSION_NOT_FOUND", {kill_before, kill_after, retriable, lost_response}},
+      {"ListOffsets", "NOT_LEADER_OR_FOLLOWER", kFailures},
+      {"OffsetFetch", "NOT_COORDINATOR", kFailures},
+      {"JoinGroup", "NOT_COORDINATOR", {retriable}, {lost_response}},
+      {"SyncGroup", "NOT_COORDINATOR", kFailures},
+      {"InitProducerId", "COORDINATOR_LOAD_IN_PROGRESS", kFailures},
+      {"AddPartitionsToTxn", "NOT_COORDINATOR", kFailures},
+      {"AddOffsetsToTxn", "NOT_COORDINATOR", kFailures},
+      {"Metadata", "", {lost_response}},
+      {"FindCoordinator", "COORDINATOR_NOT_AVAILABLE", kFailures},
       {"SEND",
-       true,
-       Role::write,
        "PersistenceError",
        {kill_before, kill_after, refused, slow, retriable, lost_response, lost_request, crash_broker},
        {evict, fence, late, timeout}},
       {"ACK",
-       true,
-       Role::commit,
        "",
        {kill_before, kill_after, evict, zombie, lost_request, crash_broker},
        {late, lost_response}},
       {"END_TXN",
-       true,
-       Role::transaction_end,
        "TransactionCoordinatorNotFound",
        {kill_before, kill_after, fence, zombie, retriable, lost_response, lost_request, crash_broker},
        {late}},
-      {"NEW_TXN", true, Role::other, "TransactionCoordinatorNotFound", kFailures},
-      {"PRODUCER", true, Role::other, "ServiceNotReady", kCommands},
-      {"SUBSCRIBE",
-       true,
-       Role::other,
-       "ServiceNotReady",
-       {kill_during, lost_response, lost_request},
-       {retriable}},
-      {"ADD_PARTITION_TO_TXN", true, Role::lookup, "TransactionCoordinatorNotFound", kFailures},
-      {"ADD_SUBSCRIPTION_TO_TXN", true, Role::lookup, "TransactionCoordinatorNotFound", kFailures},
+      {"NEW_TXN", "TransactionCoordinatorNotFound", kFailures},
+      {"PRODUCER", "ServiceNotReady", kCommands},
+      {"SUBSCRIBE", "ServiceNotReady", {kill_during, lost_response, lost_request}, {retriable}},
+      {"ADD_PARTITION_TO_TXN", "TransactionCoordinatorNotFound", kFailures},
+      {"ADD_SUBSCRIPTION_TO_TXN", "TransactionCoordinatorNotFound", kFailures},
   });
 }
 inline constexpr auto kRequests = request_rows();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "sim/clients/request_traits.h"
 #include "sim/controller/names.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kafka/wire/frame.h"
@@ -27,12 +28,6 @@ constexpr std::size_t kMaxOpenRequests = 1000;
 
 bool is_among(std::string_view name, std::initializer_list<std::string_view> names) {
   return std::ranges::find(names, name) != names.end();
-}
-
-bool changes_kafka(std::string_view api) {
-  return is_among(api, {"Produce", "TxnOffsetCommit", "EndTxn", "ShareAcknowledge", "OffsetDelete",
-                        "IncrementalAlterConfigs"}) ||
-         api.starts_with("Create") || api.starts_with("Delete") || api.starts_with("Alter");
 }
 
 template <class... Requests>
@@ -136,11 +131,12 @@ std::string WireTap::on_kafka_request(const Slice& frame, ClientFacts& facts) {
     note_open(prefix->correlation_id, {prefix->api_key, prefix->api_version, false, name == "Fetch"});
     return "";
   }
-  bool is_effect = changes_kafka(name);
-  if (!is_among(name, {"ShareFetch", "OffsetCommit"}) && !name.ends_with("Heartbeat")) ++facts.inquiries;
+  const requests::Traits& traits = requests::traits_of(name);
+  const bool is_heartbeat = traits.role == requests::Role::heartbeat;
+  bool is_effect = traits.has(requests::has_effect);
+  if (!is_among(name, {"ShareFetch", "OffsetCommit"}) && !is_heartbeat) ++facts.inquiries;
   if (is_among(name, {"AddPartitionsToTxn", "EndTxn"})) facts.can_be_replaced = true;
-  if (is_among(name, {"OffsetCommit", "JoinGroup", "SyncGroup", "ShareFetch"}) ||
-      name.ends_with("GroupHeartbeat")) {
+  if (is_among(name, {"OffsetCommit", "JoinGroup", "SyncGroup", "ShareFetch"}) || is_heartbeat) {
     const absl::StatusOr<kafka::Request> request = kafka::decode_request(frame);
     if (!request.ok()) return "";
     note_membership<kafka::JoinGroupRequest, kafka::SyncGroupRequest, kafka::ConsumerGroupHeartbeatRequest,
@@ -198,7 +194,7 @@ std::string WireTap::on_pulsar_request(const Slice& frame, ClientFacts& facts) {
     // An exclusive subscription would turn a second instance away for ever.
     if (command.sub_type != pulsar::SubscriptionType::exclusive) facts.can_be_replaced = true;
   }
-  return is_among(name, {"SEND", "ACK", "END_TXN", "SEEK", "UNSUBSCRIBE"}) ? std::string(name) : "";
+  return requests::traits_of(name).has(requests::has_effect) ? std::string(name) : "";
 }
 
 WireTap::News WireTap::on_pulsar_response(const Slice& frame) {

@@ -343,8 +343,7 @@ bool Draft::changes_nothing(const json::object& call) {
   if (word == "set_disk_bytes") return !call.contains("size_bytes") && !commands_.contains(word);
   if (word == "heal")
     return !commands_.contains("block") && !commands_.contains("clog") && !commands_.contains("damage");
-  return word.empty() || word == "read_records" || word == "dump" || word.ends_with("_requests") ||
-         word == "any_faults" || word == "end_faults";
+  return word.empty() || has_trait(word, Trait::only_reads) || has_trait(word, Trait::marks_test);
 }
 
 void Draft::on_call(std::string_view request) {
@@ -395,7 +394,7 @@ void Draft::take_response(ActionRef command, const json::object& response) {
     return;
   }
   command->error = error;
-  if (is_rest_request(word)) command->http_status = number_at<int>(response, "status");
+  if (has_trait(word, Trait::sends_http)) command->http_status = number_at<int>(response, "status");
   if (word == "poll") command->records = records_in(response, "");
   if (word != "add_rule" || !error.empty()) return;
   command->has_effect = false;  // Its first hit changes that.

@@ -7,6 +7,7 @@
 #include "harness/replay/convert/survivors.h"
 #include "sim/clients/kafka_consumer.h"
 #include "sim/clients/kafka_producer.h"
+#include "sim/clients/request_traits.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/server/seen_request.h"
@@ -24,12 +25,6 @@ namespace {
 
 using kafka::ErrorCode;
 using messaging::Producer;
-
-// A simulated admin client repeats these as they were. They name no id that a cluster assigns.
-constexpr std::array<std::string_view, 9> kRepeatedApis = {
-    "AlterConfigs",  "IncrementalAlterConfigs",     "CreatePartitions", "DeleteRecords",
-    "ElectLeaders",  "AlterPartitionReassignments", "DeleteGroups",     "OffsetDelete",
-    "UpdateFeatures"};
 
 bool has_produce_that_adds(const controller::MetadataImage& image) {
   const auto level = image.features().find("transaction.version");
@@ -405,16 +400,13 @@ class KafkaClients final : public Observer {
 
   void repeat_administration(const Request& request, const schema::AnyMessage& body) {
     const std::string api(kafka::find_api(request.api_key)->name);
-    if (std::ranges::count(kRepeatedApis, api) > 0) {
+    if (requests::traits_of(api).has(requests::is_repeatable)) {
       draft_.add(
           {.client = anonymous({request.client_id, "kafka_admin"}), .call = raw_request(request, body)});
       return;
     }
-    // The draft learns of topics from the metadata.
-    for (const char* verb : {"Alter", "Create", "Delete", "Write", "Streams", "Unregister"}) {
-      if (api.starts_with(verb) && !api.ends_with("Topics"))
-        draft_.note_untranslated(api + " requests are left out.");
-    }
+    if (requests::traits_of(api).has(requests::needs_raw_step))
+      draft_.note_untranslated(api + " requests are left out.");
   }
 
   Draft& draft_;

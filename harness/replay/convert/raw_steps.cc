@@ -146,7 +146,7 @@ class RawWriter {
   void write_action(const Action& action) {
     advance_to(action.begin_ns);
     const std::string word = text_at(action.call, "do");
-    if (word == "remove_rules" || word == "reset") holds_.clear();
+    if (word == "remove_rules" || has_trait(word, Trait::resets)) holds_.clear();
     if (word == "remove_rules") {
       add(action.call);
     } else if (word == "release_rule" || word == "remove_rule") {

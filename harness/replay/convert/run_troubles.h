@@ -5,7 +5,6 @@
 
 #include "harness/core/diagnosis/diagnosis.h"
 #include "harness/replay/convert/transcript.h"
-#include "sim/broker/border.h"
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/events.h"
 
@@ -19,7 +18,7 @@ class RunTroubles final : public Observer {
     ++faults_[{hit.site.point->hash, hit.fault.action}];
   }
   void on_command_start(const events::CommandStart& start) override {
-    if (start.command.name != "reset") return;
+    if (!start.command.has(Trait::resets)) return;
     collect();
     diagnosis_.forget();
   }
@@ -29,10 +28,7 @@ class RunTroubles final : public Observer {
     if (!cluster_.kernel().finding()) collect();
     // Where Wavetank was kinder than a real broker, that is the recorded problem.
     for (const Warning& warning : cluster_.kernel().warnings().all()) {
-      // These depend on when a reader came, or on the cluster's options, and are no problem to reproduce.
-      const bool is_of_border = warning.name.starts_with(broker::kInteropWarningPrefix) ||
-                                warning.name.starts_with(broker::kUrsaWarningPrefix);
-      if (warning.name.starts_with("difference.") && !is_of_border)
+      if (warning.has_spared_client)
         troubles_.push_back({.kind = Trouble::Kind::refused,
                              .text = warning.message,
                              .error = warning.name,

@@ -163,7 +163,7 @@ class RecordShrinker {
         return text_at(step.call, step.word() == "add_client" ? "name" : "client") == name;
       };
       const auto matters = [&](const scenario::Step& step) {
-        return is_its(step) && tells_cause(step) && !step.word().ends_with("_client");
+        return is_its(step) && tells_cause(step) && !step.has(Trait::controls_client);
       };
       if (std::ranges::any_of(best_.scenario.steps, matters)) continue;
       scenario::Scenario candidate = best_.scenario;

@@ -305,7 +305,7 @@ class StepWriter {
     if (action.adds_hold) unawaited_holds_[*action.needs] = rule;
     // Simulated clients have other names.
     if (action.adds_hold && transcript_.has_real_clients) call.erase("client_id");
-    if (word.ends_with("_rule") && !rules_.contains(rule)) return;
+    if (has_trait(word, Trait::names_rule) && !rules_.contains(rule)) return;
     if (word == "remove_rules" && std::exchange(rules_, {}).empty()) return;
     if (call.contains("rule")) call["rule"] = rule;
     if (word == "send" && json_access::flag_at(call, "base64") && !action.records.empty())
@@ -315,9 +315,10 @@ class StepWriter {
     if (word == "add_rule") step.name = rule;
     if (word == "poll" && action.error.empty()) step.expect = expected_values(action.records);
     if (action.http_status != 0) step.expect = json::object{{"status", action.http_status}};
-    if (is_rest_request(word) && !step.expect) step.may_fail = true;
+    if (has_trait(word, Trait::sends_http) && !step.expect) step.may_fail = true;
     if (step.call.contains("client") || word == "add_client" || step.expect) relax(step);
-    is_cluster_busy_ = word != "create_topic" && word != "write_records" && !is_rest_request(word);
+    is_cluster_busy_ =
+        word != "create_topic" && word != "write_records" && !has_trait(word, Trait::sends_http);
     if (action.is_background) run_in_background(step);
   }
 

@@ -24,6 +24,8 @@ using json_access::member;
 using json_access::number_at;
 using json_access::text_at;
 
+using cluster::commands::has_trait;
+using cluster::commands::Trait;
 using diagnosis::Trouble;
 using messaging::Place;
 using messaging::Record;
@@ -85,10 +87,6 @@ struct Action {
   TimeNs begin_ns = 0;
   TimeNs end_ns = 0;
 };
-
-inline bool is_rest_request(std::string_view command) {
-  return command == "registry_request" || command == "pulsar_admin_request";
-}
 
 // The number of hits, by the hash of the point and the action.
 using FiredFaults = std::map<std::pair<std::uint64_t, FaultAction>, std::int64_t>;

@@ -5,10 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/replay/convert/request_traits.h"
 #include "harness/replay/convert/transcript.h"
+#include "sim/clients/request_traits.h"
 
 namespace wt::harness::convert {
+
+using requests::Purpose;
 
 struct Moment {
   std::uint64_t sequence = 0;  // As in Action.

@@ -12,15 +12,17 @@
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/api.h"
+#include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/trace_text.h"
 #include "sim/pulsar/handlers/response_faults.h"
 
 namespace wt::harness::convert {
 namespace {
 
-json::object role_of(const kafka::SeenRequest& seen, RequestTraits::Addressee addressee) {
-  using Addressee = RequestTraits::Addressee;
+json::object role_of(const kafka::SeenRequest& seen, requests::Addressee addressee) {
+  using requests::Addressee;
   const bool is_for_leader = addressee == Addressee::leader;
   if (is_for_leader && seen.partition >= 0 && !seen.topic.empty()) {
     json::object role{{"topic", seen.topic}};
@@ -111,8 +113,7 @@ void WireTap::on_kafka_arrival(const events::KafkaArrival& event) {
   arriving_.reset();
   if (!draft_.is_real(seen.connection)) return working_.reset();
   const std::string api(kafka::find_api(seen.api_key)->name);
-  const auto key = static_cast<KafkaApi>(seen.api_key);
-  const RequestTraits traits = traits_of(key);
+  const requests::Traits& traits = requests::traits_of(api);
   if (traits.purpose == Purpose::session) return;
   if (traits.purpose == Purpose::secret) {
     wire_.notes.insert(api + " requests are left out, because they hold secrets.");
@@ -130,8 +131,8 @@ void WireTap::on_kafka_arrival(const events::KafkaArrival& event) {
                               .purpose = traits.purpose,
                               .version = seen.api_version,
                               .role = role_of(seen, traits.addressee)});
-  exchange.is_plain_write =
-      seen.transactional_id.empty() && (produce != nullptr || key == KafkaApi::InitProducerId);
+  exchange.is_plain_write = seen.transactional_id.empty() &&
+                            (produce != nullptr || body.get<kafka::InitProducerIdRequest>() != nullptr);
   if (!has_response) exchange.response.emplace();
   if (const auto* const fetch = body.get<kafka::FetchRequest>()) {
     connection.fetches.take(*fetch);
@@ -140,7 +141,7 @@ void WireTap::on_kafka_arrival(const events::KafkaArrival& event) {
   } else {
     exchange.body = readable_body(body.table(), body.object(), seen.api_version);
   }
-  if (key == KafkaApi::JoinGroup)
+  if (body.get<kafka::JoinGroupRequest>() != nullptr)
     wire_.links[link].session_timeout_ms = number_at(exchange.body, "sessionTimeoutMs");
 }
 
@@ -209,7 +210,7 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
   const pulsar::CommandFields& fields = subject.command;
   json::object body = cluster::frame_to_json(event.frame);
   const std::string api = text_at(body, "command");
-  const RequestTraits traits = traits_of(fields.type);
+  const requests::Traits& traits = requests::traits_of(fields.type);
   if (api.empty() || traits.purpose == Purpose::session) return;
   catch_up();
   body = without(std::move(body), "command");
@@ -218,7 +219,7 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
   if (!key.empty()) {
     link.name = fields.consumer_id ? subject.subscription : "producer";
     link.topic = fields.topic;
-  } else if (traits.addressee == RequestTraits::Addressee::transaction_coordinator) {
+  } else if (traits.addressee == requests::Addressee::transaction_coordinator) {
     const auto coordinator = number_at<std::int32_t>(body, fields.txnid_most_bits ? "txnidMostBits" : "tcId");
     key = link.topic = controller::partition_name(controller::kPulsarCoordinatorTopic, coordinator);
     link.name = "transactions";

@@ -387,8 +387,7 @@ Candidates without_transactions(const Scenario& story) {
     Scenario& plain = out.emplace_back(story);
     plain.steps[i].call["kafka_producer"].as_object().erase("transactional_id");
     std::erase_if(plain.steps, [name = text_at(story.steps[i].call, "name")](const Step& step) {
-      return text_at(step.call, "client") == name &&
-             (step.word().ends_with("_transaction") || step.word() == "send_offset");
+      return text_at(step.call, "client") == name && step.has(cluster::commands::Trait::steps_transaction);
     });
   }
   return out;

@@ -36,6 +36,8 @@ using json_access::text_at;
 
 namespace {
 
+using cluster::commands::Trait;
+
 using cluster::json::object;
 
 constexpr DurationNs kPatience_ns = 5 * kMinute_ns;
@@ -95,7 +97,7 @@ class Player {
     bool prepared = false;
     for (const Step& step : scenario_.steps) {
       played_.line = step.line;
-      if (!prepared && !prepares(step)) {
+      if (!prepared && !step.has(Trait::sets_stage)) {
         prepared = true;
         let_in();
         if (played_.end != Played::End::good) break;
@@ -207,12 +209,6 @@ class Player {
     const Warnings& warnings = cluster_.kernel().warnings();
     if (warnings.failures() > 0)
       end(Played::End::missed, "warning", printable(strict_refusal(warnings.last_failure())));
-  }
-
-  // Whether it only sets the stage for clients.
-  static bool prepares(const Step& step) {
-    const std::string word = step.word();
-    return word == "create_topic" || word == "set_configs" || word == "add_rule" || word == "add_client";
   }
 
   void let_in() {
@@ -357,7 +353,7 @@ class Player {
     }
     Background work{step.name, &step, line_};
     object answer = cluster::parse_answer(stage_.execute(call));
-    if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget();
+    if (troubles_ && step.has(Trait::resets) && !answer.contains("error")) troubles_->forget();
     if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
     if (const auto* const pending = answer.if_contains("pending")) {
       work.operation = pending->to_number<std::uint64_t>();
@@ -453,7 +449,7 @@ class Player {
   // A coordinator that has forgotten an epoch gets its markers fenced, and as in Kafka never completes them.
   bool is_reset_of_lost_transaction(const Step& step, const object& answer) const {
     const controller::ImagePtr image = cluster_.image();
-    if (step.word() != "reset" || step.expect || cluster_.replication() == nullptr || !image) return false;
+    if (!step.has(Trait::resets) || step.expect || cluster_.replication() == nullptr || !image) return false;
     const controller::TopicState* const log = image->topic(kafka::kTransactionsTopic);
     if (log == nullptr || error_code_of(answer) != "timed_out" || !cluster::has_recovered(cluster_))
       return false;
@@ -471,7 +467,7 @@ class Player {
   // Released scenarios may ignore an error of the registry, so that is only a warning.
   void check_http_status(const Step& step, const object& answer) {
     const bool is_admin = step.word() == "pulsar_admin_request";
-    if ((!is_admin && step.word() != "registry_request") || step.expect || step.may_fail) return;
+    if (!step.has(Trait::sends_http) || step.expect || step.may_fail) return;
     const std::int64_t status = json_access::number_at(answer, "status");
     if (status < 400) return;
     const std::string problem = "The request for " + text_at(step.call, "path") +
@@ -546,13 +542,11 @@ class Player {
 cluster::ClusterOptions simulated_options(const Scenario& scenario) {
   cluster::ClusterOptions options = scenario.options;
   for (const Step& step : scenario.steps) {
-    const bool loads = step.word() == "load";  // A file can hold schemas and subscriptions.
-    const bool administers = step.word() == "pulsar_admin_request";
-    options.pulsar = options.pulsar || ((loads || administers) && !options.replicated) ||
+    options.pulsar = options.pulsar || (step.has(Trait::needs_pulsar) && !options.replicated) ||
                      step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer") ||
                      step.call.contains("pulsar_connection");
     // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
-    options.registry = options.registry || loads || step.word().find("registry") != std::string::npos ||
+    options.registry = options.registry || step.has(Trait::needs_registry) ||
                        text_at(step.call, "path").starts_with("/kafka") || has_rule_for_registry(step) ||
                        text_at(step.call, "from") == "registry" || text_at(step.call, "to") == "registry";
   }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/commands/command.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/options.h"
 
@@ -25,6 +26,7 @@ struct Step {
 
   // "send"
   std::string word() const;
+  bool has(cluster::commands::Trait trait) const { return cluster::commands::has_trait(word(), trait); }
   bool looks() const { return call.contains("get"); }
 };
 

@@ -463,12 +463,15 @@ Subject client_operation_commands() {
               "send", "Lets a producer send one batch.",
               R"({"client":"shop","topic":"orders","value":["a","b"]})"),
           plain_command<Operation::Kind::begin_transaction>("begin_transaction",
-                                                            "Lets a client begin a transaction.", kProducer),
+                                                            "Lets a client begin a transaction.", kProducer)
+              .with(Trait::steps_transaction),
           plain_command<Operation::Kind::commit_transaction>(
-              "commit_transaction", "Lets a client commit its transaction.", kProducer),
+              "commit_transaction", "Lets a client commit its transaction.", kProducer)
+              .with(Trait::steps_transaction),
           operation_command<SendOffsetRequest, &send_offset_operation>(
               "send_offset", "Lets a producer commit a group's offset in its transaction.",
-              R"({"client":"shop","group":"totals","topic":"orders","offset":1})"),
+              R"({"client":"shop","group":"totals","topic":"orders","offset":1})")
+              .with(Trait::steps_transaction),
           operation_command<PollRequest, &poll_operation, PolledRecords>(
               "poll", "Lets a consumer read records.", R"({"client":"audit","count":1})"),
           operation_command<SeekRequest, &seek_operation>(

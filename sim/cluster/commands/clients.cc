@@ -436,6 +436,8 @@ Subject client_commands() {
           query<&get_clients>("clients", "Lists the clients inside the simulation.")
               .route("GET", "/v1/clients"),
           command<&add_client>("add_client", "Starts a client inside the simulation.")
+              .with(Trait::sets_stage)
+              .with(Trait::controls_client)
               .route({.method = "POST", .path = "/v1/clients", .status = 201})
               .example(R"({"name":"till","kafka_producer":{}})"),
           query<&get_client>("client", "Returns what a simulated client has left to do, and its assignment.")
@@ -443,14 +445,17 @@ Subject client_commands() {
               .example(kExample),
           command<&signal_client<&Kernel::pause>>("pause_client",
                                                   "Pauses a simulated client as SIGSTOP does.")
+              .with(Trait::controls_client)
               .route("POST", "/v1/clients/{name:client}/pause")
               .route("POST", "/v1/clients/{name:client}/pause_client")
               .example(kExample),
           command<&signal_client<&Kernel::resume>>("resume_client", "Resumes a paused client.")
+              .with(Trait::controls_client)
               .route("POST", "/v1/clients/{name:client}/resume")
               .route("POST", "/v1/clients/{name:client}/resume_client")
               .example(kExample),
           command<&signal_client<&Kernel::kill>>("remove_client", "Kills a simulated client.")
+              .with(Trait::controls_client)
               .route("DELETE", "/v1/clients/{name:client}")
               .example(kExample),
       },

@@ -70,6 +70,21 @@ std::span<const Subject> subjects() {
   return *kSubjects;
 }
 
+Command& Command::with(Trait trait) {
+  traits.push_back(trait);
+  return *this;
+}
+
+bool Command::has(Trait trait) const {
+  return std::ranges::count(traits, trait) > 0;
+}
+
+bool has_trait(std::string_view name, Trait trait) {
+  const Command* const change = find(Command::Kind::change, name);
+  const Command* const command = change != nullptr ? change : find(Command::Kind::query, name);
+  return command != nullptr && command->has(trait);
+}
+
 const Command* find(Command::Kind kind, std::string_view name) {
   using Index = std::array<LookupMap<std::string_view, const Command*>, 3>;
   static const Index* const kByKind = [] {

@@ -104,6 +104,21 @@ struct Route {
   std::string_view example;     // It is empty where the example of the command fits.
 };
 
+// What the timeline, scenarios and `convert` must know about a command.
+enum class Trait : std::uint8_t {
+  only_reads,      // It changes nothing that a client can notice.
+  marks_test,      // It only tells the search of a test where faults may strike.
+  changes_topics,  // It creates or deletes one.
+  sets_stage,      // A scenario runs it before real clients are let in.
+  resets,
+  names_rule,       // Its field `rule`, or that of its response, is the number of one rule.
+  controls_client,  // It starts, pauses, resumes or kills a simulated client.
+  steps_transaction,
+  sends_http,
+  needs_registry,
+  needs_pulsar,
+};
+
 struct Command {
   enum class Kind : std::uint8_t {
     change,   // It is called as {"do":name}, may change the simulation, and is recorded.
@@ -125,10 +140,15 @@ struct Command {
   Status (*read_operation)(const json::object& fields, const std::string* topic,
                            clients::Operation& out) = nullptr;
 
+  std::vector<Trait> traits;
+
+  bool has(Trait trait) const;
+
   Command& route(std::string_view method, std::string_view path) {
     return route({method, std::string(path)});
   }
   Command& route(const Route& added);
+  Command& with(Trait trait);
   Command& example(std::string_view request_json);
   Command& checked_by(Status (*check)(const json::object& fields));
 
@@ -202,6 +222,8 @@ Command reset_command();
 std::span<const Subject> subjects();
 // Returns null for an unknown name.
 const Command* find(Command::Kind kind, std::string_view name);
+// Whether there is a change or a query of that name with the trait.
+bool has_trait(std::string_view name, Trait trait);
 
 // Validates the fields of a new request, and returns the call as a recording holds it: {"do":name,…}.
 StatusOr<json::object> prepare(const Command& command, const json::object& fields);

@@ -97,6 +97,8 @@ Failure no_registry() {
 Command registry_request_command() {
   return command<&send_rest_request<RegistryServer>>(
              "registry_request", "Sends one REST request to the schema registry from inside the simulation.")
+      .with(Trait::sends_http)
+      .with(Trait::needs_registry)
       .example(R"({"method":"GET","path":"/subjects"})");
 }
 
@@ -105,6 +107,8 @@ Command pulsar_admin_command() {
              "pulsar_admin_request",
              "Sends one request to Pulsar's admin API from inside the simulation, without credentials. It "
              "can change properties, policies and schemas.")
+      .with(Trait::sends_http)
+      .with(Trait::needs_pulsar)
       .example(R"({"method":"GET","path":"/admin/v2/tenants"})");
 }
 

@@ -57,19 +57,24 @@ Subject registry_commands() {
           query<&get_registry>(
               "registry",
               "Returns the status and the subjects of the schema registry, also while it is down.")
+              .with(Trait::needs_registry)
               .route("GET", "/v1/registry"),
           schema_query(),
           command<&on_registry<&Cluster::crash_registry>>("crash_registry",
                                                           "Kills the schema registry. Its schemas survive.")
+              .with(Trait::needs_registry)
               .route("POST", "/v1/registry/crash"),
           command<&on_registry<&Cluster::restart_registry>>(
               "restart_registry", "Starts the schema registry again on the same port.")
+              .with(Trait::needs_registry)
               .route("POST", "/v1/registry/restart"),
           command<&on_registry<&Cluster::pause_registry>>("pause_registry",
                                                           "Pauses the schema registry as SIGSTOP does.")
+              .with(Trait::needs_registry)
               .route("POST", "/v1/registry/pause"),
           command<&on_registry<&Cluster::resume_registry>>("resume_registry",
                                                            "Resumes the paused schema registry.")
+              .with(Trait::needs_registry)
               .route("POST", "/v1/registry/resume"),
           registry_request_command(),
       },

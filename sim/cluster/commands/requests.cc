@@ -295,9 +295,11 @@ Subject request_commands() {
               .route("GET", "/v1/requests")
               .example(R"({"api":"Produce","broker":1})"),
           command<&track_requests>("track_requests", "Starts or stops logging requests.")
+              .with(Trait::only_reads)
               .route("POST", "/v1/requests")
               .example(R"({"on":true,"limit":10000})"),
           command<&clear_requests>("clear_requests", "Empties the request log.")
+              .with(Trait::only_reads)
               .route("DELETE", "/v1/requests"),
           query<&get_api_versions>("api_versions", "Lists the limits on API versions.")
               .route("GET", "/v1/api_versions"),

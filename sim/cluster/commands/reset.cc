@@ -192,6 +192,7 @@ Command reset_command() {
              "Removes all rules, restores links, ports, disks and API versions, restarts dead processes and "
              "deletes the records of all topics. Group members without a connection leave. Topics, configs, "
              "groups and schemas stay.")
+      .with(Trait::resets)
       .route("POST", "/v1/reset");
 }
 

@@ -233,6 +233,8 @@ Subject rule_commands() {
               .route("GET", "/v1/points"),
           query<&get_rules>("rules", "Lists all rules with their hits.").route("GET", "/v1/rules"),
           command<&add_fault_rule>("add_rule", "Adds a fault rule.")
+              .with(Trait::sets_stage)
+              .with(Trait::names_rule)
               .checked_by(&check_new_rule)
               .route({.method = "POST", .path = "/v1/rules", .status = 201})
               .example(
@@ -242,19 +244,23 @@ Subject rule_commands() {
               .example(R"({"rule":1})"),
           command<&release_fault_rule>("release_rule",
                                        "Releases what a rule with the action `hold` holds now.")
+              .with(Trait::names_rule)
               .route("POST", "/v1/rules/{id:rule}/release")
               .example(R"({"rule":1,"count":1})"),
           command<&remove_fault_rule>("remove_rule", "Removes a rule and releases what it holds.")
+              .with(Trait::names_rule)
               .route("DELETE", "/v1/rules/{id:rule}")
               .example(R"({"rule":1})"),
           command<&remove_fault_rules>("remove_rules", "Removes all rules.").route("DELETE", "/v1/rules"),
           command<&mark_for_search>("any_faults",
                                     "Under `wavetank test --faults`, the test's assertions must hold under "
-                                    "every fault from here on. Without that flag it does nothing."),
+                                    "every fault from here on. Without that flag it does nothing.")
+              .with(Trait::marks_test),
           command<&mark_for_search>(
               "end_faults",
               "Under `wavetank test --faults`, it ends the faults, and waits for crashed brokers and late "
-              "transaction markers. Without that flag it does nothing."),
+              "transaction markers. Without that flag it does nothing.")
+              .with(Trait::marks_test),
       },
   };
 }

@@ -454,7 +454,9 @@ Subject topic_commands() {
       "Topics and configs",
       {
           query<&get_topics>("topics", "Lists all topics.").route("GET", "/v1/topics"),
-          with_operation<&create_topic_operation>(command<&create_topic>("create_topic", "Creates a topic."))
+          with_operation<&create_topic_operation>(command<&create_topic>("create_topic", "Creates a topic.")
+                                                      .with(Trait::changes_topics)
+                                                      .with(Trait::sets_stage))
               .route({.method = "POST", .path = "/v1/topics", .status = 201})
               .route({.method = "POST",
                       .path = "/v1/clients/{name:client}/create_topic",
@@ -467,7 +469,8 @@ Subject topic_commands() {
                                 "Returns the leader, the offsets and the replicas of a partition.")
               .route("GET", "/v1/topics/{name:topic}/partitions/{n:partition}")
               .example(R"({"topic":"orders","partition":0})"),
-          with_operation<&delete_topic_operation>(command<&delete_topic>("delete_topic", "Deletes a topic."))
+          with_operation<&delete_topic_operation>(
+              command<&delete_topic>("delete_topic", "Deletes a topic.").with(Trait::changes_topics))
               .route("DELETE", "/v1/topics/{name}")
               .route({.method = "POST",
                       .path = "/v1/clients/{name:client}/delete_topic",
@@ -481,6 +484,7 @@ Subject topic_commands() {
           compact_topic_command(),
           pulsar_admin_command(),
           command<&set_configs>("set_configs", "Sets or removes dynamic configs of a topic or of brokers.")
+              .with(Trait::sets_stage)
               .route({.method = "PATCH",
                       .path = "/v1/topics/{name}/configs",
                       .fixed = R"({"type":"topic"})",

@@ -117,7 +117,8 @@ Subject transaction_commands() {
               .route("GET", "/v1/transactions/{id:transaction}")
               .example(R"({"transaction":"billing"})"),
           with_operation<&abort_operation>(
-              command<&abort_open_transaction>("abort_transaction", "Aborts an open transaction."))
+              command<&abort_open_transaction>("abort_transaction", "Aborts an open transaction.")
+                  .with(Trait::steps_transaction))
               .route("POST", "/v1/transactions/{id:transaction}/abort")
               .route({.method = "POST",
                       .path = "/v1/clients/{name:client}/abort_transaction",

@@ -10,6 +10,7 @@
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/refusals.h"
 
 namespace wt::kafka {
 namespace {
@@ -218,14 +219,18 @@ DeleteAnswer delete_error(std::int32_t index, ErrorCode code) {
   return answer;
 }
 
-Task<DeleteAnswer> delete_partition(const broker::Found& found, std::int32_t index, std::int64_t offset,
-                                    TimeNs deadline_ns) {
+Task<DeleteAnswer> delete_partition(Process& process, const broker::Found& found, std::int32_t index,
+                                    std::int64_t offset, TimeNs deadline_ns) {
   if (found.lookup != broker::Lookup::found) co_return delete_error(index, error_of(found.lookup, false));
   if (found.is_internal) co_return delete_error(index, ErrorCode::kInvalidTopicException);
   broker::Partition& partition = *found.partition;
   const broker::Refusal first = partition.check_leader(-1);
   if (first != broker::Refusal::none) co_return delete_error(index, error_of(first));
-  if (!partition.settings().segments.deletable) co_return delete_error(index, ErrorCode::kPolicyViolation);
+  if (!partition.settings().segments.deletable) {
+    explain_refusal(process, partition.identity().name(), error_name(ErrorCode::kPolicyViolation),
+                    "the topic's cleanup.policy does not include delete");
+    co_return delete_error(index, ErrorCode::kPolicyViolation);
+  }
   broker::Refusal refusal = co_await partition.delete_before(offset);
   if (refusal == broker::Refusal::none && partition.replicas() != nullptr) {
     // A response that times out carries the low watermark from before the wait, as Kafka's does.
@@ -288,8 +293,8 @@ Task<Reply> handle_delete_records(RequestContext& context) {
     answers.name = topic.name;
     for (const auto& question : topic.partitions) {
       const broker::Found found = context.broker.find(topic.name, question.partition_index);
-      DeleteAnswer answer =
-          co_await delete_partition(found, question.partition_index, question.offset, deadline_ns);
+      DeleteAnswer answer = co_await delete_partition(context.process, found, question.partition_index,
+                                                      question.offset, deadline_ns);
       answers.partitions.push_back(std::move(answer));
     }
   }

@@ -21,6 +21,7 @@
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/single_produce.h"
+#include "sim/kafka/wire/traits.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/refusals.h"
 
@@ -29,10 +30,12 @@ namespace {
 
 // Returns nothing for an error that healthy clients provoke on purpose or meet as a step of the protocol.
 std::optional<Persistence> persistence_of(std::string_view api, ErrorCode code) {
-  const bool commits = api == "OffsetCommit" || api == "TxnOffsetCommit";
-  const bool writes = commits || api == "Produce" || api == "EndTxn";
+  using requests::Role;
+  const requests::Traits& traits = requests::of_kafka_api(api);
+  const bool commits = traits.role == Role::commit && !traits.has(requests::in_share_session);
+  const bool writes = commits || traits.role == Role::write || traits.role == Role::transaction_end;
   const Persistence until_success = writes ? Persistence::standing : Persistence::transient;
-  if (api == "LeaveGroup" || api.find("Telemetry") != std::string_view::npos) return std::nullopt;
+  if (traits.has(requests::may_fail_unnoticed)) return std::nullopt;
   switch (code) {
     case ErrorCode::kMemberIdRequired:
     case ErrorCode::kTopicAlreadyExists:
@@ -42,7 +45,7 @@ std::optional<Persistence> persistence_of(std::string_view api, ErrorCode code) 
     case ErrorCode::kRebalanceInProgress:
       return commits ? std::optional(Persistence::standing) : std::nullopt;
     case ErrorCode::kGroupIdNotFound:
-      return commits || api.ends_with("Heartbeat") ? std::optional(until_success) : std::nullopt;
+      return commits || traits.role == Role::heartbeat ? std::optional(until_success) : std::nullopt;
     case ErrorCode::kUnknownTopicOrPartition:
     case ErrorCode::kUnknownTopicId:
       return api == "DeleteTopics" ? std::nullopt : std::optional(until_success);

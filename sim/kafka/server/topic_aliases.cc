@@ -6,6 +6,7 @@
 #include "sim/controller/dotted_names.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/kafka/wire/traits.h"
 #include "sim/kernel/leniency.h"
 
 namespace wt::kafka {
@@ -17,7 +18,8 @@ std::optional<std::string> resolve_alias(const controller::MetadataImage& image,
   const bool is_of_kop = name.find("://") == std::string_view::npos;
   const std::optional<controller::TopicName> parsed = controller::parse_topic_name(name);
   // The prefix of an ACL may end before the topic's own name.
-  if (!parsed && is_of_kop && api.ends_with("Acls")) return "persistent://" + std::string(name);
+  if (!parsed && is_of_kop && requests::of_kafka_api(api).has(requests::names_prefixes))
+    return "persistent://" + std::string(name);
   if (!parsed || parsed->kafka() == name) return std::nullopt;
   // Metadata would create a topic for a name that is only a mistake to Kafka.
   if (is_of_kop && api == "Metadata" && image.topic(parsed->kafka()) == nullptr &&
@@ -31,9 +33,7 @@ std::optional<std::string> resolve_first_partition(const broker::Broker& broker,
                                                    std::string_view api) {
   if (!broker::is_kop(broker.border()) || !name.ends_with(kFirstPartitionSuffix)) return std::nullopt;
   // These APIs would act on the whole topic, or assign its other partitions.
-  for (const char* part : {"Topic", "CreatePartitions", "Configs", "Acls", "GroupHeartbeat"}) {
-    if (api.find(part) != std::string_view::npos) return std::nullopt;
-  }
+  if (requests::of_kafka_api(api).has(requests::acts_on_topic)) return std::nullopt;
   const std::string_view topic = name.substr(0, name.size() - kFirstPartitionSuffix.size());
   if (broker.image().topic(name) != nullptr || broker.image().topic(topic) == nullptr) return std::nullopt;
   return std::string(topic);
