@@ -124,7 +124,9 @@ int convert_recording(const ConvertArguments& arguments) {
   tell_of_conversion("The scenario has " + counted(std::ssize(conversion.scenario.steps), "step") + " and " +
                      verdict);
   if (arguments.json)
-    print_conversion_json(result, exit_code == 0 && result.missing_flows == 0 && !result.needs_no_fault,
+    print_conversion_json(result,
+                          conversion.difference.empty() && missing.empty() && result.missing_flows == 0 &&
+                              !result.needs_no_fault,
                           exit_code);
   return exit_code;
 }

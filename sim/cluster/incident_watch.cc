@@ -22,25 +22,6 @@ namespace {
 
 constexpr std::size_t kMostRemembered = 10'000;
 
-// ClientCall has a group or a transactional id behind its word, and a topic alone.
-void name_refused_subject(std::string_view subject, Incident& refusal) {
-  constexpr std::string_view kGroup = "group ";
-  constexpr std::string_view kTransaction = "transaction ";
-  if (subject.starts_with(kGroup)) {
-    refusal.group = subject.substr(kGroup.size());
-  } else if (subject.starts_with(kTransaction)) {
-    refusal.transaction = subject.substr(kTransaction.size());
-  } else {
-    refusal.topic = subject;
-  }
-}
-
-// An operation begins with the name of its API or command, unless it is a phrase in lower case.
-void name_refused_operation(std::string_view operation, Incident& refusal) {
-  if (!operation.empty() && operation.front() >= 'A' && operation.front() <= 'Z')
-    refusal.api = operation.substr(0, operation.find(' '));
-}
-
 void name_struck_subjects(const FaultNames& names, const FaultDecision& decision, Incident& fault) {
   const auto struck = std::ranges::find_if(names.partitions, [&decision](const FaultNames::Partition& one) {
     return topic_matches(decision.topic, one.topic) &&
@@ -104,15 +85,19 @@ void IncidentWatch::on_intervention(const events::Intervention& intervention) {
 // --- refusals and faults ---
 
 void IncidentWatch::on_call_refused(const events::CallRefused& refused) {
-  Incident refusal{.kind = IncidentKind::refusal,
-                   .broker = broker_of(refused.server),
-                   .partition = refused.call.partition,
-                   .client_id = std::string(refused.call.client),
-                   .error = std::string(refused.refusal.error)};
-  name_refused_operation(refused.call.operation, refusal);
+  const ClientCall& call = refused.call;
+  const std::int32_t broker = broker_of(refused.server);
   // The subjects of the registry are no topics.
-  if (refusal.broker >= 0) name_refused_subject(refused.call.subject, refusal);
-  add(std::move(refusal));
+  const bool is_of_topic = broker >= 0 && call.group.empty() && call.transaction.empty();
+  add({.kind = IncidentKind::refusal,
+       .broker = broker,
+       .topic = std::string(is_of_topic ? call.subject : ""),
+       .partition = call.partition,
+       .client_id = std::string(call.client),
+       .group = std::string(call.group),
+       .transaction = std::string(call.transaction),
+       .api = std::string(call.api),
+       .error = std::string(refused.refusal.error)});
 }
 
 void IncidentWatch::on_fault_hit(const events::FaultHit& hit) {
@@ -122,7 +107,7 @@ void IncidentWatch::on_fault_hit(const events::FaultHit& hit) {
   if (responds && site.point->request == FaultRequest::produce) {
     // The entries of handlers that have died stay behind.
     if (injected_.size() == kMostRemembered) injected_.erase(injected_.begin());
-    injected_[site.connection] = hit.fault.error_code;
+    injected_[site.connection].insert(hit.fault.error_code);
   }
   Incident fault{.kind = IncidentKind::fault,
                  .broker = site.broker,
@@ -181,6 +166,8 @@ void IncidentWatch::on_metadata_commit(const events::MetadataCommit& commit) {
 
 void IncidentWatch::on_append_fenced(const events::AppendFenced& fence) {
   const broker::PartitionIdentity& place = fence.leader.identity();
+  // The storage also refuses the leader of a deleted topic, which nobody has replaced.
+  if (cluster_.image()->topic(place.topic_id) == nullptr) return;
   add({.kind = IncidentKind::storage_fence,
        .broker = place.broker,
        .topic = place.topic,
@@ -196,11 +183,16 @@ void IncidentWatch::on_kafka_handled(const events::KafkaHandled& handled) {
 
 void IncidentWatch::on_stale_producer(const events::StaleProducer& stale) {
   const auto injected = injected_.find(stale.request.connection.id);
-  if (injected != injected_.end() && injected->second == static_cast<std::int32_t>(stale.error)) return;
+  if (injected != injected_.end() && injected->second.contains(static_cast<std::int32_t>(stale.error)))
+    return;
   add(producer_fence_of(cluster_, stale));
 }
 
 void IncidentWatch::on_pulsar_fence(const events::PulsarFence& fence) {
+  using Cause = events::PulsarFence::Cause;
+  if (fence.cause == Cause::evicted_by_zombie) return;
+  // A shared producer only loses its connection, and finds the topic busy when it comes back.
+  const bool gets_error = fence.cause != Cause::evicted || fence.producer_epoch;
   const broker::PartitionIdentity& place = fence.leader.identity();
   add({.kind = IncidentKind::pulsar_producer_fence,
        .broker = place.broker,
@@ -209,7 +201,7 @@ void IncidentWatch::on_pulsar_fence(const events::PulsarFence& fence) {
        .client_id = std::string(fence.producer),
        .epoch = topic_epoch_or_none(fence.producer_epoch),
        .current_epoch = topic_epoch_or_none(fence.topic_epoch),
-       .error = pulsar::server_error_name(pulsar::ServerError::producer_fenced)});
+       .error = gets_error ? pulsar::server_error_name(pulsar::ServerError::producer_fenced) : ""});
 }
 
 // --- ends of transactions ---

@@ -48,7 +48,7 @@ class IncidentWatch final : public Observer {
   Cluster& cluster_;
   IncidentList list_;
   // The errors that rules have put into the Produce responses that handlers are making, by connection.
-  std::map<std::uint64_t, std::int32_t> injected_;
+  std::map<std::uint64_t, std::set<std::int32_t>> injected_;
   std::map<std::int32_t, LogPosition> transaction_logs_;              // by partition
   std::map<std::uint64_t, std::set<std::uint64_t>> ended_in_pulsar_;  // the latest ones of each coordinator
   Observation observation_;

@@ -33,6 +33,10 @@ struct ClientCall {
   std::int32_t partition = -1;
   // The client can do nothing before this call succeeds, so one refusal matters even if it retries.
   bool starts_client = false;
+  // These give parts of `operation` and `subject`, where they apply.
+  std::string_view api{};
+  std::string_view group{};
+  std::string_view transaction{};
 };
 
 struct TracedRefusal {

@@ -55,6 +55,13 @@ struct PulsarResponse {
 // --- producers ---
 
 struct PulsarFence {
+  enum class Cause : std::uint8_t {
+    evicted,
+    evicted_by_zombie,  // The successor is refused for its own old epoch, so this producer will return.
+    old_epoch,
+    refused_waiter,  // It was waiting for exclusive access, and has never had the topic.
+  };
+  Cause cause = Cause::evicted;
   const broker::Partition& leader;
   std::string_view producer;
   std::string_view successor;  // It is empty if the producer has come back with an old topic epoch.

@@ -224,6 +224,7 @@ void HistoryKeeper::on_stale_producer(const events::StaleProducer& stale) {
 }
 
 void HistoryKeeper::on_pulsar_fence(const events::PulsarFence& fence) {
+  if (fence.cause == events::PulsarFence::Cause::refused_waiter) return;
   const std::string name(fence.producer);
   const std::string partition = fence.leader.identity().name();
   const std::string subject = absl::StrCat("producer ", partition, " ", name);

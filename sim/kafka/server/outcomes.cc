@@ -79,13 +79,16 @@ std::string obstacle_in(const controller::MetadataImage& image, std::string_view
 // One subject of a response. Checks with values of their own trace a reason, and the rest follows from here.
 class SubjectOutcome {
  public:
-  SubjectOutcome(broker::Broker& broker, const ClientCall& call) : broker_(broker), call_(call) {}
+  SubjectOutcome(broker::Broker& broker, const ClientCall& call) : broker_(broker), call_(call) {
+    call_.api = call.operation;
+  }
 
   // The subject is a group or a transaction, whose coordinator keeps it in that topic.
   void coordinate(std::string_view topic, std::string_view key, std::string_view member,
                   ConnectionId connection) {
     coordinator_topic_ = topic;
     key_ = key;
+    (topic == kOffsetsTopic ? call_.group : call_.transaction) = key;
     member_ = member;
     connection_ = connection_name(connection);
   }

@@ -101,7 +101,7 @@ void CommandOutcomes::trace(Process& process, const Frame& response, CommandSubj
   std::string operation = command->name;
   if (!named.subscription.empty()) operation += " of subscription " + named.subscription + " to";
   const bool starts_client = type == CommandType::producer || type == CommandType::subscribe;
-  const ClientCall call{named.name, operation, named.topic, named.partition, starts_client};
+  const ClientCall call{named.name, operation, named.topic, named.partition, starts_client, command->name};
   const std::optional<Refusal> refusal = refusal_in(response);
   if (!refusal) {
     trace_served(process, call);

@@ -33,7 +33,8 @@ void PulsarServer::accept(ByteStream stream, const std::string& listener) {
   }
   if (const char* const reason = reached_limit(topics_.settings(), connections_)) {
     process_.trace("pulsar.connection.limit"_label, stream.id(), connections_);
-    trace_refusal(process_, {"", "CONNECT", ""}, {"NotAllowedError", Persistence::standing, reason});
+    trace_refusal(process_, {.operation = "CONNECT", .api = "CONNECT"},
+                  {"NotAllowedError", Persistence::standing, reason});
     CommandError error;
     error.request_id = kNoRequest;
     error.error = ServerError::not_allowed;

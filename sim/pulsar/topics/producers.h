@@ -24,6 +24,7 @@ class Producers {
   // `epoch`: of the last one that had the topic for itself.
   explicit Producers(std::optional<std::uint64_t> epoch = std::nullopt) : epoch_(epoch) {}
   std::optional<std::uint64_t> epoch() const noexcept { return epoch_; }
+  bool is_exclusive() const noexcept { return exclusive_; }
 
   struct Applicant {
     ProducerKey key = 0;

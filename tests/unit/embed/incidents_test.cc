@@ -108,6 +108,61 @@ TEST_CASE("incidents: an injected error of Pulsar is no fence either, and an obs
   for (const Incident& one : both) CHECK(one.api == "PRODUCER");
 }
 
+TEST_CASE("incidents: an append to a topic that is deleted meanwhile is no fence") {
+  wavetank::Cluster tank(in_virtual_time());
+  sim::Producer shop(tank);
+  REQUIRE(shop.send("orders", "tea"));
+  const wavetank::Rule held = tank.on("append.head.before").topic("orders").once().hold();
+  tank.execute(R"({"do":"send","client":")" + shop.name() + R"(","topic":"orders","value":"milk"})");
+  REQUIRE(held.hits() == 1);
+
+  tank.delete_topic("orders");
+  held.release();
+  tank.advance(1s);
+
+  CHECK(tank.incidents(IncidentKind::storage_fence).empty());
+}
+
+TEST_CASE("incidents: a Pulsar producer that a zombie evicts on its way back is not fenced") {
+  wavetank::Cluster tank(in_virtual_time());
+  sim::PulsarProducer zombie(tank, "orders", {.access_mode = "ExclusiveWithFencing"});
+  REQUIRE(zombie.send("tea"));
+  sim::PulsarProducer successor(tank, "orders", {.access_mode = "ExclusiveWithFencing"});
+
+  CHECK_FALSE(zombie.send("milk"));
+  CHECK(successor.send("coffee"));
+
+  const Incidents fences = tank.incidents(IncidentKind::pulsar_producer_fence);
+  REQUIRE_FALSE(fences.empty());
+  for (const Incident& fence : fences.items) CHECK(fence.client_id == zombie.name());
+}
+
+TEST_CASE("incidents: an evicted shared producer gets no error of a fence") {
+  wavetank::Cluster tank(in_virtual_time());
+  sim::PulsarProducer shared(tank, "orders");
+  REQUIRE(shared.send("tea"));
+  const sim::PulsarProducer successor(tank, "orders", {.access_mode = "ExclusiveWithFencing"});
+
+  const Incidents fences = tank.incidents(IncidentKind::pulsar_producer_fence);
+  REQUIRE(fences.size() == 1);
+  CHECK(fences[0].client_id == shared.name());
+  CHECK(fences[0].error.empty());
+}
+
+TEST_CASE("incidents: a waiting Pulsar producer is fenced too") {
+  wavetank::Cluster tank(in_virtual_time());
+  const sim::PulsarProducer holder(tank, "orders", {.access_mode = "Exclusive"});
+  tank.execute(
+      R"({"do":"add_client","name":"waiter","pulsar_producer":{"topic":"orders","access_mode":"WaitForExclusive"}})");
+  tank.execute(R"({"do":"send","client":"waiter","value":"tea"})");
+  tank.advance(1s);
+  const sim::PulsarProducer successor(tank, "orders", {.access_mode = "ExclusiveWithFencing"});
+
+  const std::vector<Incident> fences =
+      with_error(tank.incidents(IncidentKind::pulsar_producer_fence), "ProducerFenced");
+  CHECK(std::ranges::count(fences, "waiter", &Incident::client_id) == 1);
+}
+
 TEST_CASE("incidents: each end of a Kafka transaction is listed once, whichever coordinator reads it") {
   wavetank::Cluster tank(in_virtual_time(GENERATE(LogKind::shared, LogKind::replicated)));
   sim::Producer shop(tank, "shop");
