@@ -13,7 +13,7 @@ _WORD = re.compile(r"[A-Za-z_]\w*")
 _LAST_WORD = re.compile(r"\w*\Z")
 # Words that can stand in front of a call; any other word there is the type of a declaration.
 _NO_TYPES = {"return", "co_return", "co_await", "co_yield", "else", "do", "new", "delete", "throw", "case", "not", "and",
-             "or", "if", "elif", "define"}
+             "or", "if", "elif", "define", "pragma"}
 # The language, a library or the user of wavetank::rdkafka calls these.
 _IMPLIED = re.compile(r"await_\w+|get_return_object\w*|initial_suspend|final_suspend|unhandled_exception|return_void|"
                       r"return_value|yield_value|main|LLVMFuzzer\w+|tag_invoke|what|showValue|allocate|deallocate|"

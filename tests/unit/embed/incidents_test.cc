@@ -114,6 +114,7 @@ TEST_CASE("incidents: an append to a topic that is deleted meanwhile is no fence
   REQUIRE(shop.send("orders", "tea"));
   const wavetank::Rule held = tank.on("append.head.before").topic("orders").once().hold();
   tank.execute(R"({"do":"send","client":")" + shop.name() + R"(","topic":"orders","value":"milk"})");
+  tank.advance(100ms);
   REQUIRE(held.hits() == 1);
 
   tank.delete_topic("orders");
