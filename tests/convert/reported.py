@@ -1,4 +1,4 @@
-"""Stages the public report that its argument names. docs/development/benchmarks.md links them."""
+"""Stages the public report that its argument names. README.md links them."""
 import asyncio
 import os
 import subprocess
