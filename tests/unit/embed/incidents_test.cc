@@ -91,6 +91,27 @@ TEST_CASE("incidents: an injected error is a fault and a refusal, but no fence")
   CHECK(refusals[0].topic == (api == "Produce" || api == "Fetch" ? "orders" : ""));
 }
 
+TEST_CASE("incidents: the errors of two rules in one request are no fence") {
+  const auto [fenced, other] = GENERATE(table<std::string, std::string>({{"a", "b"}, {"b", "a"}}));
+  wavetank::Cluster tank({.brokers = 1, .clock = wavetank::Clock::frozen, .topics = {{"a", {}}, {"b", {}}}});
+  tank.on("kafka.produce.received").topic(fenced).once().answer("INVALID_PRODUCER_EPOCH");
+  tank.on("kafka.produce.received").topic(other).once().answer("NOT_ENOUGH_REPLICAS");
+  const wavetank::api::Client api(tank);
+  api.add_client({.name = "ops", .kafka_admin = wavetank::api::Nothing()});
+  const std::string record = R"("partitionData":[{"records":{"values":["tea"]}}])";
+  api.request(
+      {.client = "ops",
+       .api = "Produce",
+       .version = 9,
+       .broker = 1,
+       .body = R"({"acks":-1,"topicData":[{"name":"a",)" + record + R"(},{"name":"b",)" + record + "}]}"});
+
+  INFO(tank.incidents());
+  CHECK(tank.incidents(IncidentKind::fault).size() == 2);
+  CHECK(with_error(tank.incidents(IncidentKind::refusal, fenced), "INVALID_PRODUCER_EPOCH").size() == 1);
+  CHECK_FALSE(has_fence(tank));
+}
+
 TEST_CASE("incidents: an injected error of Pulsar is no fence either, and an observing rule no fault") {
   wavetank::Cluster tank(frozen());
   tank.on("pulsar.command.received").observe();
@@ -113,7 +134,7 @@ TEST_CASE("incidents: an append to a topic that is deleted meanwhile is no fence
   sim::Producer shop(tank);
   REQUIRE(shop.send("orders", "tea"));
   const wavetank::Rule held = tank.on("append.head.before").topic("orders").once().hold();
-  tank.execute(R"({"do":"send","client":")" + shop.name() + R"(","topic":"orders","value":"milk"})");
+  tank.execute(R"({"do":"send","client":")" + shop.name() + R"(","topic":"orders","value":["milk"]})");
   tank.advance(100ms);
   REQUIRE(held.hits() == 1);
 
@@ -155,7 +176,6 @@ TEST_CASE("incidents: a waiting Pulsar producer is fenced too") {
   const sim::PulsarProducer holder(tank, "orders", {.access_mode = "Exclusive"});
   tank.execute(
       R"({"do":"add_client","name":"waiter","pulsar_producer":{"topic":"orders","access_mode":"WaitForExclusive"}})");
-  tank.execute(R"({"do":"send","client":"waiter","value":"tea"})");
   tank.advance(1s);
   const sim::PulsarProducer successor(tank, "orders", {.access_mode = "ExclusiveWithFencing"});
 
