@@ -5,6 +5,7 @@
 #include <span>
 
 #include "harness/check/oracle/account.h"
+#include "harness/core/messaging/retry_keys.h"
 
 namespace wt::harness::oracle {
 namespace {
@@ -12,11 +13,11 @@ namespace {
 // The topics in which Pulsar clients have sent a message again, with whether that was within one transaction.
 std::map<std::string, bool> pulsar_resends(const History& history) {
   std::map<std::string, bool> topics;
-  std::set<std::tuple<int, std::string, std::uint64_t>> sent;
+  std::set<ClientRequest::WriteId> sent;
   for (const ClientRequest& request : history.requests) {
     if (request.api != "SEND" || request.topics.empty()) continue;
-    const bool is_new = request.fingerprint == 0 ||
-                        sent.emplace(request.pid, request.topics.front(), request.fingerprint).second;
+    const auto write = request.write_id();
+    const bool is_new = !write || sent.insert(*write).second;
     if (!is_new || request.resent) topics[request.topics.front()] |= request.resent;
   }
   return topics;
@@ -83,15 +84,15 @@ class CopyEvidence {
     return std::nullopt;
   }
 
-  // A client library keeps the timestamp when it retries. After a lost or late response, its caller may send
-  // the record again too.
+  // After a lost or late response, the caller of a client library may send the record again too.
   std::optional<Excuse> resend(const std::map<std::string, bool>& in_pulsar) const {
     const auto topic = in_pulsar.find(record_.at.topic);
     if (topic != in_pulsar.end() && (topic->second || !record_.transactional)) return Excuse::resend;
     if (record_.transactional) return std::nullopt;
     const FaultFacts& faults = account_.faults;
     const bool is_retry = record_.request && record_.request != original_.request &&
-                          record_.timestamp_ms >= 0 && record_.timestamp_ms == original_.timestamp_ms;
+                          record_.timestamp_ms >= 0 &&
+                          messaging::is_library_retry(original_.timestamp_ms, record_.timestamp_ms);
     if (!record_.idempotent && (is_retry || faults.fails_broker || (faults.loses_response && was_in_doubt())))
       return Excuse::resend;
     // The library's own retries delay the result too.

@@ -31,9 +31,9 @@ bool has_replacement_exited(const History& history) {
 // A new Kafka record can have the timestamp of the refused one only if it follows at once.
 bool library_has_retried(const History& history, const ClientRequest& refused) {
   const TimeNs from_ns = refused.time_ns + (refused.pulsar ? 0 : 5 * kMillisecond_ns);
-  return refused.fingerprint != 0 && std::ranges::any_of(history.requests, [&](const ClientRequest& request) {
-           return request.time_ns > from_ns && request.pid == refused.pid &&
-                  request.topics == refused.topics && request.fingerprint == refused.fingerprint;
+  const auto write = refused.write_id();
+  return write && std::ranges::any_of(history.requests, [&](const ClientRequest& request) {
+           return request.time_ns > from_ns && request.write_id() == write;
          });
 }
 

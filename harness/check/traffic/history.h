@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "harness/core/simulation/run_event.h"
@@ -43,9 +44,13 @@ struct ClientRequest {
   bool is_exclusive = false;     // A SUBSCRIBE that turns every other consumer away.
   bool is_reader = false;        // A SUBSCRIBE without a durable subscription.
   bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
-  // A client library's own retry of a write has the same value here, and a new send of the application not.
-  std::uint64_t fingerprint = 0;
+  std::uint64_t fingerprint = 0;  // The messaging::retry_key() of a write, and 0 for other requests.
 
+  // A write shares this only with the retries that its client library makes.
+  using WriteId = std::tuple<int, std::vector<std::string>, std::uint64_t>;
+  std::optional<WriteId> write_id() const {
+    return fingerprint == 0 ? std::nullopt : std::optional(WriteId(pid, topics, fingerprint));
+  }
   const requests::Traits& traits() const { return requests::traits_of(api); }
   bool writes() const { return traits().role == requests::Role::write; }
   // A member of a share group acknowledges with either request.

@@ -4,9 +4,9 @@
 #include <set>
 
 #include "harness/check/traffic/stored_records.h"
+#include "harness/core/messaging/retry_keys.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
-#include "sim/kernel/hash.h"
 #include "sim/pulsar/handlers/outcomes.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_consume.h"
@@ -16,11 +16,6 @@ namespace wt::harness::traffic {
 namespace {
 
 using messaging::command_in;
-
-// The producer's id tells the sends of one process apart, whereas a stored entry has only its name.
-std::uint64_t fingerprint_of_send(const messaging::SendId& id) {
-  return fold64(mix64(id.first + 1), id.second);
-}
 
 }  // namespace
 
@@ -87,7 +82,7 @@ void PulsarTap::on_pulsar_arrival(const events::PulsarArrival& event) {
 
 void PulsarTap::take_send(const messaging::PulsarSend& send, const Slice& message, std::int32_t partition,
                           ClientRequest& request) {
-  request.fingerprint = fingerprint_of_send(send.id);
+  request.fingerprint = messaging::retry_key(send.id);
   if (request.topics.empty()) return;
   sends_[history_.requests.size()] = {partition, message};
   request.in_pulsar_transaction = !send.transaction.empty();
@@ -124,7 +119,7 @@ void PulsarTap::on_pulsar_response(const events::PulsarResponse& event) {
   if (const auto outcome = messaging::outcome_in(*frame); outcome && outcome->error) {
     const auto send = std::find_if(requests.rbegin(), requests.rend(), [&](const ClientRequest& request) {
       return request.connection == event.connection &&
-             request.fingerprint == fingerprint_of_send(outcome->id);
+             request.fingerprint == messaging::retry_key(outcome->id);
     });
     if (send == requests.rend()) return;
     send->error = pulsar::server_error_name(*outcome->error);

@@ -2,7 +2,11 @@
 
 #include <algorithm>
 
+#include "harness/core/messaging/retry_keys.h"
+
 namespace wt::harness::check {
+
+using messaging::BatchSequence;
 
 RestartWatch::ReplicaKey RestartWatch::key_of(const broker::Partition& replica) {
   return {replica.identity().topic_id, replica.identity().index, replica.identity().broker};
@@ -38,7 +42,7 @@ void RestartWatch::see_out_of_order(const broker::Partition& leader, const forma
   if (restart == restarts_.end()) return;
   const std::vector<const Append*> earlier = batches_before(restart->second, leader, batch);
   const auto is_same = [&batch](const Append* one) {
-    return one->header.base_sequence == batch.base_sequence;
+    return BatchSequence::of(one->header) == BatchSequence::of(batch);
   };
   const auto first = std::ranges::find_if(earlier, is_same);
   // The broker must still know the producer's last batch.
@@ -53,7 +57,7 @@ bool RestartWatch::see_append(const broker::Partition& leader, const formats::En
   if (log_start == restart->second.forgotten.end()) return false;
   const bool repeats =
       std::ranges::any_of(batches_before(restart->second, leader, batch), [&](const Append* one) {
-        return one->header.base_sequence == batch.base_sequence &&
+        return BatchSequence::of(one->header) == BatchSequence::of(batch) &&
                one->header.next_offset() <= log_start->second;
       });
   if (repeats) excused_.insert(clients::AnomalyKind::duplicate);

@@ -99,7 +99,8 @@ bool Retries::is_in_doubt(const Send& send) const {
 
 bool Retries::is_retry(Send& earlier, Send& now) const {
   constexpr DurationNs kLatestRebuild_ns = 5 * kMinute_ns;
-  const bool is_exact = earlier.batch.header.base_timestamp == now.batch.header.base_timestamp;
+  const bool is_exact =
+      messaging::is_library_retry(earlier.batch.header.base_timestamp, now.batch.header.base_timestamp);
   if (earlier.connection == now.connection) {
     // A request that has waited behind the failed one arrives in the instant of the response.
     if (earlier.response != Response::error || (!is_exact && now.time_ns == earlier.response_ns))
@@ -181,7 +182,7 @@ void Retries::compare(Sends& sends, Send& now, const broker::Partition& leader,
     (is_retry(one, now) ? attempts : others).push_back(&one);
   }
   const auto is_exact = [&now](const Send* one) {
-    return one->batch.header.base_timestamp == now.batch.header.base_timestamp;
+    return messaging::is_library_retry(one->batch.header.base_timestamp, now.batch.header.base_timestamp);
   };
   if (std::ranges::any_of(attempts, is_exact)) std::erase_if(attempts, std::not_fn(is_exact));
   std::ranges::stable_sort(attempts, {}, &Send::number);

@@ -48,4 +48,8 @@ std::uint64_t retry_key(const formats::Entry& entry) {
                      : entry.header.crc;
 }
 
+std::uint64_t retry_key(const SendId& send) {
+  return fold64(mix64(send.first + 1), send.second);
+}
+
 }  // namespace wt::harness::messaging

@@ -58,10 +58,11 @@ class Inquiry {
       ++deliveries_[delivery.at];
       first_reactions_.try_emplace(delivery.at.topic, delivery.next_request);
     }
-    std::set<std::uint64_t> fingerprints;
-    for (const traffic::ClientRequest& request : history.requests)
-      has_resend_ =
-          has_resend_ || (request.fingerprint != 0 && !fingerprints.insert(request.fingerprint).second);
+    std::set<traffic::ClientRequest::WriteId> sent;
+    has_resend_ = std::ranges::any_of(history.requests, [&sent](const traffic::ClientRequest& request) {
+      const auto write = request.write_id();
+      return write && !sent.insert(*write).second;
+    });
   }
 
   Evidence run() {

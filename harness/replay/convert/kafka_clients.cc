@@ -3,6 +3,7 @@
 #include <array>
 
 #include "harness/core/messaging/kafka_requests.h"
+#include "harness/core/messaging/retry_keys.h"
 #include "harness/replay/convert/draft.h"
 #include "harness/replay/convert/survivors.h"
 #include "sim/clients/kafka_consumer.h"
@@ -116,7 +117,7 @@ class KafkaClients final : public Observer {
   }
 
  private:
-  using BatchId = std::tuple<Producer, Place, std::int32_t>;
+  using BatchId = std::pair<Place, messaging::BatchSequence>;
   // A connection has one request in progress at a time.
   struct Request : kafka::SeenRequest {
     Request() = default;
@@ -230,7 +231,8 @@ class KafkaClients final : public Observer {
         batch.for_each_record([&](std::int64_t offset, const formats::RecordView& view) {
           records.push_back(messaging::record_of(sent.place, offset, view));
         });
-        const auto earlier = attempts_.find({producer, sent.place, header.base_sequence});
+        const BatchId id(sent.place, messaging::BatchSequence::of(header));
+        const auto earlier = attempts_.find(id);
         if (records.empty() || (earlier != attempts_.end() && earlier->second->has_effect)) continue;
         const auto send = begin(
             request, {.kind = Action::Kind::send,
@@ -238,7 +240,7 @@ class KafkaClients final : public Observer {
                       .records = std::move(records),
                       .place = sent.place,
                       .transaction = request.transactional_id});
-        if (header.has_producer_id()) attempts_[{producer, sent.place, header.base_sequence}] = send;
+        if (header.has_producer_id()) attempts_[id] = send;
         if (acks == 0) draft_.refuse(send, "");  // Only the log tells what came of it.
       }
     }
@@ -351,8 +353,7 @@ class KafkaClients final : public Observer {
                       const messaging::Batch& batch) {
     const formats::BatchHeader& header = batch.header;
     // A batch that a consumer gets is stored, even if its producer never learns that.
-    const auto sent =
-        attempts_.find({{header.producer_id, header.producer_epoch}, place, header.base_sequence});
+    const auto sent = attempts_.find({place, messaging::BatchSequence::of(header)});
     if (sent != attempts_.end() && !draft_.is_restored(place, header.base_offset))
       sent->second->has_effect = true;
     if (!header.transactional() || !request.reads_committed) return true;

@@ -34,10 +34,11 @@ MAX_GROUPS = 12
 HARNESS = [f"{group}/{folder}".rstrip("/") for group, folders in GROUPS.items() for folder in folders]
 HARNESS_CORE = [f"core/{folder}" for folder in GROUPS["core"]]
 BELOW_THE_API = HARNESS[:HARNESS.index("embed/api")]
-# Of the folders before them, these may include only the following. The oracle shares the names of clients' defects.
+# Of the folders before them, these may include only the following. The oracle shares the names of clients' defects,
+# and the definition of a retry.
 ONLY = {"embed/http": set(HARNESS[:HARNESS.index("check") + 1]),
         "check/history": set(), "check/traffic": {"core/journal", "core/simulation", "core/text", "core/messaging"},
-        "check/oracle": {"check/history", "check/traffic", "core/text", "core/diagnosis"}}
+        "check/oracle": {"check/history", "check/traffic", "core/text", "core/messaging", "core/diagnosis"}}
 # It is a library of its own, which sees only this header of the other one.
 RDKAFKA = "frozen/rdkafka"
 RDKAFKA_PORT = "harness/campaign/client_port.h"

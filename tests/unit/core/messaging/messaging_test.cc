@@ -209,4 +209,19 @@ TEST_CASE("a request and the entry that it has stored have the same retry key") 
   CHECK(key == key_of(batch.bytes));
 }
 
+TEST_CASE("an idempotent batch and its entry have one sequence, which a new epoch changes") {
+  const Batch batch =
+      batches_in({batch_of({"a"}, {.producer_id = 7, .producer_epoch = 1, .base_sequence = 4})}).at(0);
+  formats::EntryHeader entry{.producer_id = 7, .base_sequence = 4, .producer_epoch = 1};
+  CHECK(BatchSequence::of(batch.header) == BatchSequence::of(entry));
+  entry.producer_epoch = 2;
+  CHECK(BatchSequence::of(batch.header) != BatchSequence::of(entry));
+}
+
+TEST_CASE("a Pulsar send has another key for each producer and each sequence id") {
+  CHECK(retry_key(SendId{0, 0}) != 0);
+  CHECK(retry_key(SendId{0, 1}) != retry_key(SendId{1, 0}));
+  CHECK(retry_key(SendId{0, 1}) != retry_key(SendId{0, 2}));
+}
+
 }  // namespace wt::harness::messaging
