@@ -1,8 +1,6 @@
 """Pastes the samples of the README, "Ways to test" and "A test under faults" into empty folders, for examples.py."""
 import re
-import shutil
 
-import guides
 from making.deb import private_root
 from making.place import ROOT, CheckFailed, fetch, run
 from shown import require_printed
@@ -19,27 +17,25 @@ def python_with(place, *packages):
     return f". {folder}/bin/activate\n"
 
 
-def follow_readme(place, is_whole):
+def follow_readme(place, _is_whole):
     text = (ROOT / "README.md").read_text()
     folder = place.empty("readme")
-    # A sample may use a file that the page links to by its name.
-    for _, path in re.findall(r"\[([\w.]+)\]\((examples/\S+/\1)\)", text):
-        shutil.copy(ROOT / path, folder)
     variables = private_root(place.empty("apt"))
     libraries = variables["CMAKE_PREFIX_PATH"] / "lib"
     variables |= {"PKG_CONFIG_PATH": libraries / "pkgconfig", "LD_LIBRARY_PATH": libraries}
     variables["TMPDIR"] = place.empty("tmp")
-    if not is_whole:
-        variables |= guides.only(*re.findall("--only '(.*)'", text))
-    prelude = SUDO + python_with(place, "-r", ROOT / "examples/tutorial-python/requirements.txt")
-    require_printed("README.md", text, place.follow("README.md", folder, prelude, limit=1500, **variables))
+    output = place.follow("README.md", folder, SUDO, limit=1500, **variables)
+    # The script leaves out `./dev run --once`, which builds the program and starts this demo.
+    output += run("wavetank", "demo", "--once", folder=folder, **variables)
+    require_printed("README.md", text, output)
+    run("bash", "-c", re.search(r"`(wavetank test -- .*?)`", text)[1], folder=folder, **variables)
 
-    test = folder / "orders_test.cc"
-    test.write_text(test.read_text().replace('"enable.idempotence", "true"', '"enable.idempotence", "false"'))
-    build = re.search(r"^catch2=.*\nc\+\+ .* orders_test$", text, re.MULTILINE)[0]
-    output = run("bash", "-c", f"{build} && ! ./orders_test", folder=folder, **variables)
-    if "2 == 1" not in output or "To replay it" not in output:
-        raise CheckFailed(f"{output}\nwithout idempotence, the first sample shows no duplicate with its recording")
+    test = folder / "zombie_test.cc"
+    test.write_text(re.sub(r".*tank\.advance.*\n", "", test.read_text()))
+    build = re.search(r"^catch2=.*\nc\+\+ .* zombie_test$", text, re.MULTILINE)[0]
+    output = run("bash", "-c", f"{build} && ! ./zombie_test", folder=folder, **variables)
+    if not all(part in output for part in ("0 == 2", "0 == 1", "To replay it")):
+        raise CheckFailed(f"{output}\nwithout advance, the first sample must miss its LSO and fence, with a recording")
 
 
 def follow_overview(place, _is_whole):

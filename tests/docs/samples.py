@@ -44,6 +44,12 @@ class Samples(unittest.TestCase):
         self.assertTrue(commands)
         self.assertLessEqual(commands, set(re.findall(r"^  (\w+) ", usage, re.MULTILINE)))
 
+    def test_the_readme_begins_with_lines_of_the_demo(self):
+        start = (ROOT / "README.md").read_text().partition("\n## ")[0]
+        shown = re.search(r"(?s)```text\n(.+?)```", start)[1].splitlines()
+        printed = subprocess.check_output([PROGRAM, "demo", "--once"], text=True, timeout=120).splitlines()
+        self.assertEqual(shown, [line for line in printed if line in shown])
+
     def test_the_help_names_the_exit_code_for_an_unreadable_file(self):
         for command in ("replay", "inspect", "report", "run", "explain", "fmt", "judge"):
             with self.subTest(command), tempfile.TemporaryDirectory() as folder:

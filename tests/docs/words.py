@@ -1,4 +1,4 @@
-"""Keeps each guide short, and the README's figures those of the benchmarks. With --list it prints each page's words.
+"""Keeps the README and each guide short, and the README's figures those of the benchmarks. --list counts the words.
 
 The guides are the first five sections of the site. Tables and inline code count.
 Generated pages, code blocks, markup and the targets of links do not."""
@@ -10,6 +10,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MAX_WORDS_OF_A_GUIDE = 1000  # The aim is about 800.
 MAX_WORDS_FOR_A_SAMPLE = 200
+MAX_LINES_OF_THE_README = 175
 NOT_PROSE = re.compile(r"^<!-- sample: .*?^<!-- end of sample -->$|^```.*?^```$|"
                        r"<!--.*?-->|^ *<[a-z/][^>]*>|(?<=\])\([^)]*\)", re.DOTALL | re.MULTILINE)
 
@@ -43,6 +44,9 @@ class Words(unittest.TestCase):
         self.assertEqual([], [text.partition("\n")[0] for text in guides() if words_of(text) > MAX_WORDS_OF_A_GUIDE])
         self.assertLessEqual(words, MAX_WORDS_FOR_A_SAMPLE * sum(map(samples_of, guides())))
 
+    def test_the_readme_is_short(self):
+        self.assertLessEqual(len((ROOT / "README.md").read_text().splitlines()), MAX_LINES_OF_THE_README)
+
     def test_only_prose_counts(self):
         page = "# One\n\n| two | `three four` |\n|---|---|\n- [five](a.md) six\n```sh\nno\n```\n"
         self.assertEqual(6, words_of(page))
@@ -51,7 +55,7 @@ class Words(unittest.TestCase):
 
     def test_the_figures_of_the_readme_are_those_of_the_benchmarks(self):
         section = (ROOT / "README.md").read_text().partition("## Figures")[2].partition("\n## ")[0]
-        figures = re.findall(r"(?<=[|:] )[\d.,]+ (?:ms|µs)", section)
+        figures = re.findall(r"\d[\d.,]* (?:ms|µs)", section)
         self.assertTrue(figures)
         benchmarks = (ROOT / "docs/development/benchmarks.md").read_text()
         self.assertEqual([], [figure for figure in figures if f"| {figure} |" not in benchmarks])

@@ -1,6 +1,6 @@
 """Installs Wavetank as a newcomer would, in a minimal Debian 13 below the build folder. Each way compiles everything.
 
-readme      An ordinary user with sudo follows the README word for word.
+readme      An ordinary user with sudo follows the README word for word, and then the Python tutorial's search.
 conda       A user without root runs `./dev run --once` and `./dev test` with micromamba.
 pip         pip installs from a git URL, once the packages that its error names are there.
 dockerfile  Root runs the commands of the Dockerfile.
@@ -24,6 +24,8 @@ from making.place import CheckFailed  # noqa: E402
 from shown import require_printed  # noqa: E402
 
 README = ROOT / "README.md"
+TUTORIAL = ROOT / "docs/start/tutorial-python.md"
+SEARCH = "Search for the other faults"
 PIP = f"""sudo apt-get update; sudo apt-get install --no-install-recommends python3-venv g++
 cd; python3 -m venv venv; . venv/bin/activate
 if pip install git+file://{CLONE} >refusal 2>&1; then exit 1; fi
@@ -43,18 +45,18 @@ def readme(is_fedora):
     if is_fedora:
         install = install.partition("sudo apt")[0] + commands_of(ROOT / "docs/reference/systems.md", "Fedora")
         headings = [one for one in headings if "-lrapidcheck" not in section_of(README, one)]
-        print("The samples of campaigns are left out, because one needs RapidCheck, of which Fedora has no package.")
-    linked = " ".join(path for _, path in re.findall(r"\[([\w.]+)\]\((examples/\S+/\1)\)", text))
+        print("The campaign is left out, because it needs RapidCheck, of which Fedora has no package.")
     steps = [
+        commands_of(README, ""),
         install,
-        f'samples=$(mktemp -d); cp {linked} examples/tutorial-python/requirements.txt "$samples"',
-        'cd "$samples"',
+        'samples=$(mktemp -d); cp -R examples/tutorial-python/. "$samples"; cd "$samples"',
+        *(script_of(README, heading) for heading in headings),
+        re.search(r"`(wavetank test -- .*?)`", text)[1],
+        commands_of(TUTORIAL, ""),
+        script_of(TUTORIAL, SEARCH),
     ]
-    for heading in headings:
-        if tutorial := re.search(r"\[The tutorial\]\((\S+)\) sets up", section_of(README, heading)):
-            steps.append(commands_of(ROOT / tutorial[1], ""))
-        steps.append(script_of(README, heading))
-    return "\n".join(steps), "".join(section_of(README, one) for one in headings)
+    shown = [text.partition("\n## ")[0], *(section_of(README, one) for one in headings), section_of(TUTORIAL, SEARCH)]
+    return "\n".join(steps), "".join(shown)
 
 
 def dockerfile():
