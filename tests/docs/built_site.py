@@ -46,12 +46,12 @@ class Site(unittest.TestCase):
         self.page.click(".tabbed-labels label", "Go")
         self.page.eventually("document.querySelector('.tabbed-content').innerText.includes('tank.On(')")
 
-    def test_the_site_has_eight_parts_and_the_playground_if_that_is_built(self):
+    def test_the_site_has_nine_parts_and_the_playground_if_that_is_built(self):
         self.open("reference/limits.html")
         tabs = self.page.run("[...document.querySelectorAll('.md-tabs a')].map(tab => tab.text.trim())")
         playground = ["Playground"] if (SITE / "playground.html").exists() else []
-        self.assertEqual(["Start", "Embed in a unit test", "Replay", "Fault campaigns", "Search a service",
-                          "What is simulated", "Reference", "Development", *playground], tabs)
+        self.assertEqual(["Start", "Embed in a unit test", "Replay", "Fault campaigns", "More ways to test",
+                          "What is simulated", "Reference", "Development", "Older features", *playground], tabs)
 
     def test_no_sample_is_cut_off(self):
         for width in (420, 1366):

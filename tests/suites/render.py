@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes docs/development/clients.md from results/ and reasons.tsv: render.py [--check]."""
+"""Makes results/README.md from results/ and reasons.tsv: render.py [--check]."""
 import collections
 import fnmatch
 import os
@@ -8,7 +8,7 @@ import sys
 import results
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PAGE = os.path.join(ROOT, "docs", "development", "clients.md")
+PAGE = os.path.join(ROOT, "tests", "suites", "results", "README.md")
 # The folder of results, the title, the real broker, and what a reader must know to compare the rows.
 SUITES = (
     ("librdkafka", "librdkafka 2.15", "real-kafka-4.4",

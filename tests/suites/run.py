@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Official test suites of others against Wavetank; results go to results/, from which render.py makes
-docs/development/clients.md. README.md says what is needed of each suite.
+results/README.md. The README.md beside this script says what is needed of each suite.
 
   run.py librdkafka --tests DIR [--only 0018,0029] [--protocol classic,consumer] [--idempotent] [--client KEY=VALUE]…
   run.py kafka --command CMD [--only CLASS,…] [--profile kafka-4.3]

@@ -44,8 +44,6 @@ nav:
   - Start:
       - Overview: index.md
       - Ways to test: start/overview.md
-      - Tutorial in C++: start/tutorial.md
-      - Tutorial in Python: start/tutorial-python.md
       - Install and first test:
           - C++ and C: start/cpp.md
           - Python: start/python.md
@@ -54,15 +52,13 @@ nav:
           - Go: start/go.md
           - Other languages: start/any-language.md
           - In a container: start/container.md
+      - Tutorial in C++: start/tutorial.md
+      - Tutorial in Python: start/tutorial-python.md
   - Embed in a unit test:
-      - Replace Testcontainers or a mock: embed/migrating.md
       - The cluster: embed/embedding.md
       - Faults and failover: embed/faults.md
-      - Fence a zombie: embed/fencing.md
       - Time: embed/clock.md
-      - Deterministic tests: embed/deterministic.md
-      - Find a flaky test: embed/flaky.md
-      - Test with a database: embed/databases.md
+      - Fence a zombie: embed/fencing.md
       - Bugs reproduced in real clients: embed/real-bugs.md
   - Replay:
       - Recordings and diagnosis: replay/recordings.md
@@ -70,17 +66,23 @@ nav:
       - Convert and shrink: replay/convert.md
       - Load and dump: replay/data.md
   - Fault campaigns:
-      - A test under faults: campaigns/tests.md
       - Catch2 with RapidCheck: campaigns/campaigns.md
       - Your own program: campaigns/processes.md
       - Fuzzing: campaigns/fuzzing.md
-  - Search a service:
-      - First search: search/explore.md
-      - From a finding to a green CI: search/first-finding.md
-      - Databases and other servers: search/systems.md
-      - Results and promises: search/promises.md
-      - Run a search in CI: search/ci.md
-      - Bugs found in real programs: search/found-bugs.md
+  - More ways to test:
+      - Replace Testcontainers or a mock: embed/migrating.md
+      - wavetank test:
+          - Deterministic tests: embed/deterministic.md
+          - A test under faults: campaigns/tests.md
+          - Find a flaky test: embed/flaky.md
+          - Test with a database: embed/databases.md
+      - Search a service:
+          - First search: search/explore.md
+          - From a finding to a green CI: search/first-finding.md
+          - Databases and other servers: search/systems.md
+          - Results and promises: search/promises.md
+          - Run a search in CI: search/ci.md
+          - Bugs found in real programs: search/found-bugs.md
   - What is simulated:
       - Shared storage: simulated/storage.md
       - Entry formats: simulated/interoperability.md
@@ -117,7 +119,6 @@ nav:
           - Control functions: reference/control-functions.md
       - Searches:
           - Explore: reference/explore.md
-          - Simulated clients: reference/simulated-clients.md
           - The oracle and promises: reference/oracle.md
           - Processes: reference/processes.md
           - Peers: reference/peers.md
@@ -136,12 +137,6 @@ nav:
           - Rules across the protocols: reference/rules-across-protocols.md
           - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
-      - Older features:
-          - Searching in real time: reference/real-time.md
-          - Skipping idle time: reference/skip-idle.md
-          - WebAssembly: reference/wasm.md
-          - The librdkafka model: reference/rdkafka.md
-          - WAVETANK_COMPAT: reference/compat.md
       - Compatibility: reference/releases.md
       - Changelog: changelog.md
   - Development:
@@ -149,5 +144,11 @@ nav:
       - The scheduler: development/scheduler.md
       - Design reasons: development/design-reasons.md
       - Contributing: development/contributing.md
-      - Client test suites: development/clients.md
       - Benchmarks: development/benchmarks.md
+  - Older features:
+      - Searching in real time: reference/real-time.md
+      - Tests that start their own search: reference/own-search.md
+      - Skipping idle time: reference/skip-idle.md
+      - WebAssembly: reference/wasm.md
+      - The librdkafka model: reference/rdkafka.md
+      - WAVETANK_COMPAT: reference/compat.md
