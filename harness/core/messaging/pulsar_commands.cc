@@ -8,6 +8,20 @@
 #include "sim/pulsar/wire/commands_transaction.h"
 
 namespace wt::harness::messaging {
+namespace {
+
+template <class Command>
+SendId send_id_of(std::uint64_t producer, const Command& command) {
+  return {producer, std::max(command.sequence_id, command.highest_sequence_id)};
+}
+
+}  // namespace
+
+// CONNECT has no request id, and its error has the greatest one.
+ExchangeId exchange_id_of(const pulsar::CommandFields& command) {
+  if (command.request_id || !command.producer_id) return command.request_id.value_or(UINT64_MAX);
+  return send_id_of(*command.producer_id, command);
+}
 
 std::optional<pulsar::Frame> frame_in(const events::PulsarResponse& response) {
   auto frame = pulsar::parse_frame(flatten(response.frame).from(sizeof(std::uint32_t)));
@@ -17,7 +31,7 @@ std::optional<pulsar::Frame> frame_in(const events::PulsarResponse& response) {
 std::optional<PulsarSend> send_in(const pulsar::Frame& request) {
   const auto send = command_in<pulsar::CommandSend>(request);
   if (!send) return std::nullopt;
-  return PulsarSend{{send->producer_id, send->sequence_id},
+  return PulsarSend{send_id_of(send->producer_id, *send),
                     send->txnid_most_bits ? pulsar::txn_id_of(*send).text() : ""};
 }
 
@@ -26,7 +40,7 @@ std::optional<PulsarOutcome> outcome_in(const pulsar::Frame& response) {
     return PulsarOutcome{.id = {refusal->producer_id, refusal->sequence_id}, .error = refusal->error};
   const auto receipt = command_in<pulsar::CommandSendReceipt>(response);
   if (!receipt) return std::nullopt;
-  return PulsarOutcome{.id = {receipt->producer_id, receipt->sequence_id},
+  return PulsarOutcome{.id = send_id_of(receipt->producer_id, *receipt),
                        .is_duplicate = receipt->message_id && receipt->message_id->entry_id == UINT64_MAX};
 }
 

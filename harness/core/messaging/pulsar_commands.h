@@ -6,11 +6,13 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <variant>
 
 #include "harness/core/messaging/kafka_requests.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/events.h"
+#include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/wire/frame.h"
 #include "sim/pulsar/wire/server_error.h"
 
@@ -25,8 +27,13 @@ std::optional<Command> command_in(const pulsar::Frame& frame) {
   return command.ok() ? std::optional(*std::move(command)) : std::nullopt;
 }
 
-// The id of a producer and a sequence id. A SEND shares it with its response and with its retry.
+// The id of a producer and the highest sequence id of a batch, because an error names only that one. A SEND
+// shares it with its response and with its retry.
 using SendId = std::pair<std::uint64_t, std::uint64_t>;
+
+// What any command shares with its response, within one connection.
+using ExchangeId = std::variant<std::uint64_t, SendId>;
+ExchangeId exchange_id_of(const pulsar::CommandFields& command);
 
 struct PulsarSend {
   SendId id;
