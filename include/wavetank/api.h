@@ -1492,6 +1492,10 @@ struct PulsarRequestRequest {
   std::optional<std::string> receive{};
   // How long to wait for it. The default is 30000.
   std::optional<std::int64_t> wait_ms{};
+  // Only a command with these fields is received. They are JSON text or an object.
+  std::optional<std::string> matching{};
+  // If it is false, the command leaves together with the next one.
+  std::optional<bool> flush{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("client", self.client);
@@ -1499,6 +1503,8 @@ struct PulsarRequestRequest {
     visit("body", self.body);
     visit("receive", self.receive);
     visit("wait_ms", self.wait_ms);
+    visit("matching", self.matching);
+    visit("flush", self.flush);
   }
 };
 

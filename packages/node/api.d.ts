@@ -957,6 +957,10 @@ export interface PulsarRequestRequest {
   receive?: 'response' | 'message' | 'close';
   /** How long to wait for it. The default is 30000. */
   wait_ms?: number;
+  /** Only a command with these fields is received. They are JSON text or an object. */
+  matching?: unknown;
+  /** If it is false, the command leaves together with the next one. */
+  flush?: boolean;
 }
 
 export interface RunProgramRequest {

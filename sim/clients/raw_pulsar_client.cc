@@ -1,5 +1,6 @@
 #include "sim/clients/raw_pulsar_client.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/clients/pulsar_client.h"
@@ -69,20 +70,23 @@ Task<void> RawPulsarClient::read_frames() {
 }
 
 Task<Result> RawPulsarClient::perform(const WrittenCommand& command, pulsar::Frame& received) {
-  if (!command.frame.empty()) {
-    if (connection_.peer() == 0) co_return disconnected();
-    connection_.write(command.frame);
-  }
+  if (!command.frame.empty() && connection_.peer() == 0) co_return disconnected();
+  unflushed_.insert(unflushed_.end(), command.frame.begin(), command.frame.end());
+  const bool flushes = command.flushes || unflushed_.size() > kMostQueuedFrames;
+  if (flushes && !unflushed_.empty()) connection_.write(std::exchange(unflushed_, {}));
   if (!command.awaited) co_return Result();
   std::deque<pulsar::Frame>& queue = queues_.at(static_cast<std::size_t>(*command.awaited));
   const TimeNs deadline_ns = saturating_add(process_.now(), command.wait_ns);
-  while (queue.empty()) {
+  auto found = std::ranges::find_if(queue, command.matches);
+  while (found == queue.end()) {
     if (connection_.peer() == 0) co_return disconnected();
     if (process_.now() >= deadline_ns) co_return pulsar_timeout();
+    const auto seen = std::ssize(queue);
     co_await arrived_.wait_until(deadline_ns);
+    found = std::find_if(queue.begin() + seen, queue.end(), command.matches);
   }
-  received = std::move(queue.front());
-  queue.pop_front();
+  received = std::move(*found);
+  queue.erase(found);
   co_return Result();
 }
 

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -24,7 +25,9 @@ std::optional<PulsarArrival> arrival_of(const pulsar::Frame& frame);
 struct WrittenCommand {
   SliceList frame;  // It is empty if nothing is sent.
   std::optional<PulsarArrival> awaited;
+  std::function<bool(const pulsar::Frame&)> matches = [](const pulsar::Frame&) { return true; };
   DurationNs wait_ns = kDefaultRequestTimeout_ns;
+  bool flushes = true;  // Otherwise the frame leaves together with a later one.
 };
 
 class RawPulsarClient {
@@ -32,7 +35,7 @@ class RawPulsarClient {
   RawPulsarClient(Process& process, Surroundings surroundings, RawPulsarOptions options);
 
   Task<Result> connect();
-  // `received` gets the oldest frame of the awaited kind.
+  // `received` gets the oldest frame of the awaited kind that matches.
   Task<Result> perform(const WrittenCommand& command, pulsar::Frame& received);
 
  private:
@@ -43,6 +46,7 @@ class RawPulsarClient {
   RawPulsarOptions options_;
   PulsarConnection connection_;
   WaitQueue arrived_;
+  SliceList unflushed_;
   std::array<std::deque<pulsar::Frame>, 3> queues_;  // by PulsarArrival
 };
 

@@ -22,6 +22,7 @@ UNNAMED = {
         "new_epoch_makes_duplicate": ["NETWORK_EXCEPTION"],
         "pulsar_receipt_of_acknowledgement_lost": ["ServiceNotReady"],
         "raw_pulsar_commands": ["Disconnected", "Timeout"],
+        "raw_pulsar_commands_in_flight": ["Disconnected", "Timeout"],
         "sequence_after_lost_batch": ["REQUEST_TIMED_OUT"],
     },
     "The client cannot decode a message that it has received.": {

@@ -3,6 +3,7 @@
 #include <absl/strings/strip.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -75,10 +76,28 @@ bool has_rule_for_registry(const Step& step) {
   return pattern == "registry*" || (!pattern.empty() && point_needs(pattern, FaultNeed::registry));
 }
 
+// Advances the clock without holding their silence against clients, as every jump behind sockets does.
+using Skip = std::function<void(DurationNs by_ns)>;
+
+Skip skip_on(SimulatedStage& stage, Recorder* recorder) {
+  return [&kernel = stage.cluster().kernel(), recorder](DurationNs by_ns) {
+    if (recorder != nullptr) {
+      recorder->checkpoints();
+      recorder->begin_batch();
+      recorder->input_of(EntryKind::advance, AdvancePayload{.by_ns = by_ns, .silence_counts = false});
+    }
+    kernel.run_until(saturating_add(kernel.now(), by_ns), SilenceClock::stands);
+  };
+}
+
 class Player {
  public:
-  Player(const Scenario& scenario, Stage& stage, clients::History& history)
-      : scenario_(scenario), stage_(stage), cluster_(stage.cluster()), history_(history) {
+  Player(const Scenario& scenario, Stage& stage, clients::History& history, Skip skip)
+      : scenario_(scenario),
+        stage_(stage),
+        cluster_(stage.cluster()),
+        history_(history),
+        skip_(std::move(skip)) {
     if (std::ranges::count(scenario_.steps, "judge", &Step::word) > 0)
       damage_.emplace(cluster_, witness_.emplace(cluster_, history));
   }
@@ -241,8 +260,9 @@ class Player {
     if (word == "advance") {
       cluster::Fields fields(step.call);
       const std::int64_t by_ms = fields.number("ms", 0, 0, to_ms(kLongestJump_ns));
+      const bool silence_counts = fields.flag("silence_counts", true);
       if (!fields.ok()) return miss(step, fields.error(), "invalid_argument");
-      stage_.jump(from_ms(by_ms));
+      silence_counts ? stage_.jump(from_ms(by_ms)) : skip_(from_ms(by_ms));
     } else if (word == "judge") {
       decide(step);
     } else if (word == "operation") {
@@ -518,6 +538,7 @@ class Player {
   Stage& stage_;
   cluster::Cluster& cluster_;
   clients::History& history_;
+  Skip skip_;
   std::optional<check::Witness> witness_;  // Only a scenario with a judge has these two.
   std::optional<DamageWatch> damage_;
   DurationNs longest_delay_ns_ = 0;  // of all rules so far
@@ -556,7 +577,7 @@ cluster::ClusterOptions simulated_options(const Scenario& scenario) {
 Played play(const Scenario& scenario, Story story) {
   clients::History history;
   SimulatedStage stage(simulated_options(scenario), history);
-  return Player(scenario, stage, history).run(story);
+  return play(scenario, stage, history, story);
 }
 
 StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path) {
@@ -571,14 +592,18 @@ StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path
   Recorder recorder(std::move(*sink), {});
   clients::History history;
   SimulatedStage stage(simulated_options(scenario), history, &recorder);
-  Played played = Player(scenario, stage, history).run(Story::written);
+  Played played = Player(scenario, stage, history, skip_on(stage, &recorder)).run(Story::written);
   recorder.finish();
   if (!recorder.intact()) return recorder.status();
   return played;
 }
 
 Played play(const Scenario& scenario, Stage& stage, clients::History& history, Story story) {
-  return Player(scenario, stage, history).run(story);
+  return Player(scenario, stage, history, [&stage](DurationNs by_ns) { stage.jump(by_ns); }).run(story);
+}
+
+Played play(const Scenario& scenario, SimulatedStage& stage, clients::History& history, Story story) {
+  return Player(scenario, stage, history, skip_on(stage, nullptr)).run(story);
 }
 
 }  // namespace wt::harness::scenario

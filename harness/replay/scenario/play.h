@@ -57,5 +57,7 @@ Played play(const Scenario& scenario, Story story = Story::written);
 StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path);
 // `history` is that of the clients inside the simulation. The cluster has the scenario's options.
 Played play(const Scenario& scenario, Stage& stage, clients::History& history, Story story = Story::written);
+Played play(const Scenario& scenario, SimulatedStage& stage, clients::History& history,
+            Story story = Story::written);
 
 }  // namespace wt::harness::scenario

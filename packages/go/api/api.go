@@ -1884,6 +1884,12 @@ type PulsarRequestRequest struct {
 
 	// How long to wait for it. The default is 30000.
 	WaitMs *int64 `json:"wait_ms,omitempty"`
+
+	// Only a command with these fields is received. They are JSON text or an object.
+	Matching *string `json:"matching,omitempty"`
+
+	// If it is false, the command leaves together with the next one.
+	Flush *bool `json:"flush,omitempty"`
 }
 
 type RunProgramRequest struct {

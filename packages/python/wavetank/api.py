@@ -3465,6 +3465,8 @@ class Api:
         body: Any = None,
         receive: str | None = None,
         wait_ms: int | None = None,
+        matching: Any = None,
+        flush: bool | None = None,
     ) -> RawPulsarResponse:
         """
         Lets a `pulsar_connection` send any Pulsar command once, exactly as written.
@@ -3475,6 +3477,8 @@ class Api:
         :param receive: The step waits for the next response, the next MESSAGE, or the broker's closing of the
         producer or consumer. Without it, the step does not wait. It is one of response, message, close.
         :param wait_ms: How long to wait for it. The default is 30000.
+        :param matching: Only a command with these fields is received. They are JSON text or an object.
+        :param flush: If it is false, the command leaves together with the next one.
         """
         fields: dict[str, Any] = {
             "client": client,
@@ -3482,6 +3486,8 @@ class Api:
             "body": body,
             "receive": receive,
             "wait_ms": wait_ms,
+            "matching": matching,
+            "flush": flush,
         }
         return cast("RawPulsarResponse", self._run("pulsar_request", fields))
 

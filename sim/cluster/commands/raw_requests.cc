@@ -100,6 +100,8 @@ struct RawPulsarRequest : ClientRequest {
   std::optional<Loose> body;
   std::optional<std::string> receive;
   std::int64_t wait_ms = 30'000;
+  std::optional<Loose> matching;
+  std::optional<bool> flush;
 
   void describe(Table& table) {
     ClientRequest::describe(table);
@@ -112,13 +114,36 @@ struct RawPulsarRequest : ClientRequest {
                "producer or consumer. Without it, the step does not wait.")
         .one_of({kArrivals.begin(), kArrivals.end()});
     table.field("wait_ms", wait_ms, "How long to wait for it.").between(0, kMaxClientTimeout_ms);
+    table.field("matching", matching,
+                "Only a command with these fields is received. They are JSON text or an object.");
+    table.field("flush", flush, "If it is false, the command leaves together with the next one.");
   }
 };
+
+Status set_matching(const Loose& matching, clients::WrittenCommand& out) {
+  StatusOr<json::object> wanted = parse_object(matching.text());
+  if (!wanted.ok())
+    return wrong_operation("The 'matching' is wrong: " + std::string(message_of(wanted.status())) + ".");
+  out.matches = [wanted = *std::move(wanted)](const pulsar::Frame& frame) {
+    const json::object fields = frame_to_json({.type = frame.type, .command = frame.command, .message = {}});
+    return std::ranges::all_of(wanted, [&fields](const auto& field) {
+      return fields.contains(field.key()) && fields.at(field.key()) == field.value();
+    });
+  };
+  return ok_status();
+}
 
 Status pulsar_request_operation(const RawPulsarRequest& request, const std::string*, Operation& out) {
   if (!request.command && (request.body || !request.receive))
     return wrong_operation("The field 'command' is missing. Only 'receive' can stand without it.");
+  if (request.matching && !request.receive) return wrong_operation("The field 'matching' needs 'receive'.");
+  if (request.flush == false && request.receive)
+    return wrong_operation("A step that does not flush cannot 'receive'.");
   const auto written = std::make_shared<clients::WrittenCommand>();
+  written->flushes = request.flush.value_or(true);
+  if (Status status = request.matching ? set_matching(*request.matching, *written) : ok_status();
+      !status.ok())
+    return status;
   written->wait_ns = from_ms(request.wait_ms);
   if (request.receive)
     written->awaited = static_cast<clients::PulsarArrival>(std::ranges::find(kArrivals, *request.receive) -

@@ -2662,6 +2662,18 @@ public final class Api {
       set("wait_ms", waitMs);
       return this;
     }
+
+    /** Only a command with these fields is received. They are JSON text or an object. */
+    public PulsarRequestRequest matching(String matching) {
+      set("matching", matching);
+      return this;
+    }
+
+    /** If it is false, the command leaves together with the next one. */
+    public PulsarRequestRequest flush(boolean flush) {
+      set("flush", flush);
+      return this;
+    }
   }
 
   public static final class RunProgramRequest extends ApiObject {
