@@ -12,12 +12,8 @@
 namespace wt::harness::cli {
 namespace {
 
-constexpr std::size_t kLongestConversionLine_bytes = 600;
-
 void tell_of_conversion(const std::string& line) {
-  const bool is_cut = line.size() > kLongestConversionLine_bytes;
-  std::fprintf(stderr, "%s%s\n", printable(line.substr(0, kLongestConversionLine_bytes)).c_str(),
-               is_cut ? "…" : "");
+  std::fprintf(stderr, "%s\n", printable(line).c_str());
 }
 
 int fail_conversion(const std::string& file, std::string_view why, int exit_code = kExitDamaged) {
@@ -110,6 +106,9 @@ int convert_recording(const ConvertArguments& arguments) {
   } else if (const std::int64_t problems = std::ssize(missing) + result.missing_flows; problems > 0) {
     verdict = "reproduces the recording only in part: it has the final state, but lacks " +
               counted(problems, "problem") + " of the diagnosis.";
+  } else if (result.other_incidents > 0) {
+    verdict = "reproduces the recording only in part: it has the final state, but differs in " +
+              counted(result.other_incidents, "incident") + ".";
   } else if (result.needs_no_fault) {
     verdict = "reproduces the recording only in part: no step fails without its faults.";
   }
@@ -126,7 +125,7 @@ int convert_recording(const ConvertArguments& arguments) {
   if (arguments.json)
     print_conversion_json(result,
                           conversion.difference.empty() && missing.empty() && result.missing_flows == 0 &&
-                              !result.needs_no_fault,
+                              result.other_incidents == 0 && !result.needs_no_fault,
                           exit_code);
   return exit_code;
 }

@@ -27,6 +27,30 @@ class Verdicts(Conversions):
         self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES))
         self.assertIn("reproduces the recording.", self.verdict_of(CRASHES + 'call("poll", client="mail", count=1)'))
 
+    def test_the_step_of_an_unrelated_fault_asserts_nothing(self):
+        refusal = """
+call("add_client", name="shop", kafka_producer={"idempotent": False})
+call("add_rule", point="kafka.request.received", api="Produce", action="answer", error="INVALID_RECORD", once=True)
+try:
+    call("send", client="shop", topic="orders", value=["jam"])
+except web.HTTPError:
+    pass
+"""
+        self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES + refusal))
+        self.assertIn("reproduces the recording.",
+                      self.verdict_of(CRASHES + 'call("poll", client="mail", count=1)' + refusal))
+
+    def test_names_an_incident_that_the_scenario_lacks(self):
+        # A conversion leaves out a frame that is no request.
+        script = """if True:
+            import os, socket
+            with socket.create_connection(os.environ["KAFKA_BOOTSTRAP_SERVERS"].split(",")[0].split(":")) as broker:
+                broker.sendall(b"\\0\\0\\0\\1?")
+                broker.recv(1)"""
+        self.wavetank("serve", "--record", "run.wtj", "--", sys.executable, "-c", script)
+        self.assertIn("lacks this incident: refusal (a closed connection, broker 1)",
+                      self.wavetank("convert", "run.wtj", code=3).stderr)
+
     def test_an_unrelated_fault_is_not_needed(self):
         self.assertIn("reproduces the recording.", self.verdict_of("""
 call("crash_controller")

@@ -7,11 +7,20 @@
 
 namespace wt::harness::convert {
 
+// What a run of a scenario has shown.
+struct Observed {
+  std::vector<Trouble> troubles{};
+  FiredFaults faults{};
+  Incidents incidents{};
+  std::vector<Place> fenced_logs{};  // The storage has fenced a leader of each since the last reset.
+};
+
 struct Conversion {
   scenario::Scenario scenario{};
   std::set<std::string> notes{};  // Each sentence names something that the scenario lacks.
   std::string difference{};       // It is empty if the scenario's steps have the recorded results.
   std::set<Detail> left_out{};
+  Observed observed{};
 };
 
 // An exact scenario also has the short pauses of real clients, and their disconnections at the end.
@@ -22,8 +31,11 @@ Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& 
                           Timing timing = Timing::brief);
 // Runs the scenario as its file would be read, and returns how it ends otherwise than the transcript.
 std::string find_difference(const scenario::Scenario& written, const Transcript& transcript);
-// Runs the scenario, and returns the troubles of the recording's diagnosis that its own lacks.
-std::vector<Trouble> missing_troubles(const scenario::Scenario& written, const Transcript& transcript);
+// The same, and `observed` gets what the run has shown.
+std::string find_difference(const scenario::Scenario& written, const Transcript& transcript,
+                            Observed& observed);
+// Returns the troubles of the recording's diagnosis that the scenario's lacks.
+std::vector<Trouble> missing_troubles(const Observed& observed, const Transcript& transcript);
 // Counts the faults that fired in the recording and that the scenario leaves out or never reaches.
 std::int64_t dropped_faults(const Conversion& conversion, const Transcript& transcript);
 // Keeps as many details as it can.

@@ -32,16 +32,20 @@ Records records_of_send(const json::object& call, const std::string& topic) {
 
 // Returns each held action that was never confirmed, with the later one by which its client has repeated it.
 std::vector<std::pair<ActionRef, ActionRef>> retries_of_held(std::list<Action>& actions) {
+  using Work = std::tuple<std::optional<std::size_t>, Action::Kind, std::string, Place, std::int64_t,
+                          std::vector<Record::Content>>;
+  std::map<Work, ActionRef> unconfirmed;
   std::vector<std::pair<ActionRef, ActionRef>> retries;
-  for (auto held = actions.begin(); held != actions.end(); ++held) {
-    if (!held->held_by || held->has_effect || !held->error.empty()) continue;
-    const auto retry = std::find_if(std::next(held), actions.end(), [&held](const Action& one) {
-      return one.has_effect && one.client == held->client && one.kind == held->kind &&
-             one.call == held->call && one.place == held->place && one.offset == held->offset &&
-             std::ranges::equal(one.records, held->records, {}, &Record::content, &Record::content);
-    });
-    const auto is_taken = [&retry](const auto& pair) { return pair.second == retry; };
-    if (retry != actions.end() && std::ranges::none_of(retries, is_taken)) retries.emplace_back(held, retry);
+  for (auto at = actions.begin(); at != actions.end(); ++at) {
+    if (at->has_effect ? unconfirmed.empty() : !at->held_by || !at->error.empty()) continue;
+    std::vector<Record::Content> contents;
+    for (const Record& record : at->records) contents.push_back(record.content());
+    Work work(at->client, at->kind, json::serialize(at->call), at->place, at->offset, std::move(contents));
+    if (!at->has_effect) {
+      unconfirmed.try_emplace(std::move(work), at);
+    } else if (const auto held = unconfirmed.extract(work)) {
+      retries.emplace_back(held.mapped(), at);
+    }
   }
   return retries;
 }
@@ -111,6 +115,12 @@ void Draft::see_untranslated_refusal(std::string_view api, std::string_view erro
   note_untranslated("The error " + std::string(error) + " to " + std::string(api) + " is left out.");
 }
 
+void Draft::see_waiting_request(std::string_view api, std::int32_t broker) {
+  transcript_.has_waiting_request = true;
+  note_untranslated(
+      absl::StrCat("The wait of ", std::string(api), " at the paused broker ", broker, " is left out."));
+}
+
 void Draft::see_consumer_schema() {
   if (transcript_.consumer_schemas) return;
   transcript_.consumer_schemas = transcript_.details.size();
@@ -135,7 +145,7 @@ Detail Draft::add_detail(const std::string& subject) {
 }
 
 ActionRef Draft::append(Action action) {
-  action.sequence = next_sequence();
+  action.sequence = moment().sequence;
   action.begin_ns = action.end_ns = simulated_.kernel().now();
   return transcript_.actions.insert(transcript_.actions.end(), std::move(action));
 }
@@ -210,7 +220,7 @@ ActionRef Draft::begin(Action action, ConnectionId connection) {
   see(*action.client, connection);
   action.has_effect = false;
   const auto added = add(std::move(action));
-  open_.push_back({added, connection});
+  open_by_sequence_[added->sequence] = open_.insert(open_.end(), {added, connection});
   for (const auto& [rule, command] : rules_) {
     const auto state = command->has_effect ? std::nullopt : cluster().rules().state(rule);
     if (state) open_.back().passes[rule] = state->passes;
@@ -220,8 +230,9 @@ ActionRef Draft::begin(Action action, ConnectionId connection) {
 
 // A request that a rule has held takes effect after whatever has happened meanwhile.
 void Draft::close(ActionRef action) {
-  const auto open = std::ranges::find(open_, action, &Open::action);
-  if (open == open_.end()) return;
+  const auto known = open_by_sequence_.extract(action->sequence);
+  if (!known) return;
+  const auto open = known.mapped();
   action->end_ns = simulated_.kernel().now();
   if (open->is_held) {
     action->begin_ns = action->end_ns;
@@ -275,11 +286,17 @@ void Draft::keep_hold(RuleId rule, const std::string& point) {
   command.adds_hold = true;
 }
 
+void Draft::forget_closed_connections() {
+  open_.remove_if([this](const Open& open) {
+    return !is_open(open.connection) && open_by_sequence_.erase(open.action->sequence) > 0;
+  });
+}
+
 void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   const auto state = cluster().rules().state(rule);
   if (action == FaultAction::observe || !state) return;
   if (const auto added = rules_.find(rule); added != rules_.end()) added->second->has_effect = true;
-  std::erase_if(open_, [this](const Open& open) { return !is_open(open.connection); });
+  forget_closed_connections();
   // One request can hold several actions. A rule that has no such request before it meets the next one.
   auto first = open_.end();
   if (!open_.empty()) first = std::ranges::find(open_, open_.back().connection, &Open::connection);

@@ -30,7 +30,8 @@ class Draft {
   // A request has been refused for good, and no action stands for it.
   void see_untranslated_refusal(std::string_view api, std::string_view error);
   void see_lookup_by_time() { transcript_.has_lookup_by_time = true; }
-  std::uint64_t next_sequence() { return ++sequence_; }
+  void see_waiting_request(std::string_view api, std::int32_t broker);
+  Moment moment() { return {++sequence_, simulated_.kernel().now()}; }
   void see_http_client() { has_http_clients_ = true; }
   void see_consumer_schema();
   bool has_restarted() const { return !restored_ends_.empty(); }
@@ -85,13 +86,15 @@ class Draft {
   bool changes_nothing(const json::object& call);
   void take_response(ActionRef command, const json::object& response);
   void settle_sends();
+  void forget_closed_connections();
 
   SimulatedCluster& simulated_;
   Transcript& transcript_;
   std::uint64_t sequence_ = 0;
   std::map<ConnectionId, bool> is_real_;
   std::map<std::size_t, std::set<ConnectionId>> connections_;
-  std::vector<Open> open_;
+  std::list<Open> open_;
+  std::map<std::uint64_t, std::list<Open>::iterator> open_by_sequence_;
   std::optional<ActionRef> last_closed_;
   // The latest action, if the cluster may work on after its response: on a transaction's markers, or on the
   // recovery of a failed append.
@@ -109,6 +112,13 @@ class Draft {
   std::set<std::int32_t> dead_brokers_;
   bool has_http_clients_ = false;  // They can create topics through Pulsar's admin API.
 };
+
+// A client may use an id again before it has the response, and a broker responds to those in order.
+template <class Key, class Value>
+auto extract_oldest(std::multimap<Key, Value>& open, const Key& id) {
+  const auto [oldest, end] = open.equal_range(id);
+  return oldest == end ? typename std::multimap<Key, Value>::node_type() : open.extract(oldest);
+}
 
 // These add the requests of real clients to the draft, for as long as the result exists.
 std::unique_ptr<Observer> watch_kafka_clients(Draft& draft);

@@ -1,10 +1,7 @@
 #include "harness/replay/convert/fallback.h"
 
-#include <algorithm>
-#include <array>
-
+#include "harness/replay/convert/needed_faults.h"
 #include "harness/replay/convert/raw_steps.h"
-#include "harness/replay/scenario/play.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -15,6 +12,7 @@ struct Shortcomings {
   std::int64_t missing_troubles = 0;
   std::int64_t dropped_faults = 0;
   std::int64_t missing_flows = 0;
+  std::int64_t other_incidents = 0;
   bool needs_no_fault = false;
   bool lacks_final_trouble = false;
   bool lacks_requests = false;
@@ -27,47 +25,15 @@ struct Candidate {
   Shortcomings shortcomings{};
 };
 
-// Whether it is about records that were lost, skipped, repeated or reordered, which no single response shows.
-bool concerns_records(const Trouble& trouble) {
-  return trouble.is_flow || trouble.kind == Trouble::Kind::lost || trouble.kind == Trouble::Kind::duplicate;
-}
-
-constexpr auto kFaultCommands = std::to_array<std::string_view>(
-    {"crash_broker", "stop_broker", "pause_broker", "close_port", "crash_controller", "pause_controller",
-     "crash_bookie", "damage", "crash_leader", "move_leader", "move_leaders", "move_coordinator",
-     "elect_leader", "power_off", "wipe_disk", "set_disk_bytes", "expire_member", "block", "clog"});
-// These may be refused once there is nothing to repair.
-constexpr auto kRepairCommands =
-    std::to_array<std::string_view>({"restart_broker", "resume_broker", "open_port", "restart_controller",
-                                     "resume_controller", "restart_bookie", "unblock", "unclog"});
-
-// Returns nothing if the scenario has no fault.
-std::optional<scenario::Scenario> without_faults(scenario::Scenario scenario) {
-  std::size_t faults = std::erase_if(scenario.steps, [](const scenario::Step& step) {
-    return std::ranges::count(kFaultCommands, step.word()) > 0;
-  });
-  for (scenario::Step& step : scenario.steps) {
-    if (std::ranges::count(kRepairCommands, step.word()) > 0) step.may_fail = true;
-    if (step.word() != "add_rule") continue;
-    // Later steps may name the rule, so it stays.
-    step.call = {
-        {"do", "add_rule"}, {"point", text_at(step.call, "point")}, {"action", "observe"}, {"once", true}};
-    ++faults;
-  }
-  return faults > 0 ? std::optional(std::move(scenario)) : std::nullopt;
-}
-
-// Whether a trouble goes away with the faults while every step still passes, so that no step asserts it. A
-// trouble that stays has another cause. `missing` are those that the scenario lacks even with its faults.
-bool passes_without_cause(const scenario::Scenario& scenario, const Transcript& transcript,
-                          const std::vector<Trouble>& missing) {
-  const auto count = [](const std::vector<Trouble>& troubles) {
-    return std::ranges::count_if(troubles, concerns_records);
-  };
-  if (count(transcript.troubles) == count(missing)) return false;
-  const std::optional<scenario::Scenario> calm = without_faults(scenario);
-  return calm && find_difference(*calm, transcript).empty() &&
-         count(missing_troubles(*calm, transcript)) > count(missing);
+// No response shows that the storage has fenced a leader, so a last step expects it.
+void expect_storage_fences(Conversion& conversion) {
+  json::array fences;
+  for (const auto& [topic, partition] : conversion.observed.fenced_logs)
+    fences.emplace_back(json::object{{"topic", topic}, {"partition", partition}});
+  if (fences.empty()) return;
+  scenario::Step& step = conversion.scenario.steps.emplace_back();
+  step.call = {{"get", "incidents"}, {"kind", "storage_fence"}};
+  step.expect = json::object{{"incidents", std::move(fences)}};
 }
 
 // Returns whether the scenario still passes, and leaves it as it was if not.
@@ -90,8 +56,7 @@ Candidate assess(Conversion conversion, const Transcript& transcript) {
   Shortcomings& lacks = out.shortcomings;
   lacks.differs = !own.difference.empty();
   if (lacks.differs) return out;
-  const std::vector<Trouble> missing = missing_troubles(own.scenario, transcript);
-  for (const Trouble& trouble : missing) {
+  for (const Trouble& trouble : missing_troubles(own.observed, transcript)) {
     ++(trouble.is_flow ? lacks.missing_flows : lacks.missing_troubles);
     if (trouble.is_flow) {
       own.notes.insert("The scenario's diagnosis lacks this: " + trouble.text);
@@ -101,12 +66,19 @@ Candidate assess(Conversion conversion, const Transcript& transcript) {
   }
   lacks.dropped_faults = out.result.dropped_faults = dropped_faults(own, transcript);
   out.result.missing_flows = lacks.missing_flows;
-  lacks.needs_no_fault = out.result.needs_no_fault = passes_without_cause(own.scenario, transcript, missing);
+  const IncidentDifferences incidents = compare_incidents(transcript.incidents, own.observed.incidents);
+  own.notes.insert(incidents.grave.begin(), incidents.grave.end());
+  own.notes.insert(incidents.harmless.begin(), incidents.harmless.end());
+  lacks.other_incidents = out.result.other_incidents = std::ssize(incidents.grave);
+  lacks.needs_no_fault = out.result.needs_no_fault = passes_without_cause(own, transcript);
   if (lacks.needs_no_fault)
-    own.notes.insert("The scenario also passes without the faults that caused its problem.");
+    own.notes.insert(
+        "The scenario also passes without the faults that caused its problem, in every step that looks at "
+        "those records.");
   lacks.lacks_final_trouble = !expect_troubled_partitions(own.scenario, transcript);
   if (lacks.lacks_final_trouble)
     own.notes.insert("The final LSO or leader is not expected, because the scenario ends with another.");
+  if (incidents.grave.empty()) expect_storage_fences(own);
   return out;
 }
 
@@ -117,26 +89,30 @@ Reproduction best_reproduction(Conversion translated, const Transcript& transcri
   Candidate best = assess(std::move(translated), transcript);
   const std::set<Detail>& left_out = best.result.conversion.left_out;
   best.shortcomings.lacks_requests = transcript.has_untranslated_refusal || transcript.has_lookup_by_time ||
+                                     transcript.has_waiting_request ||
                                      left_out.lower_bound(kResults) != left_out.end();
   if (best.shortcomings == Shortcomings() || !transcript.has_real_clients) return std::move(best.result);
   Wire wire;
   const StatusOr<Transcript> again = transcribe(journal, &wire);
   if (!again.ok()) return std::move(best.result);
   std::string raw_difference;
-  for (const Fidelity fidelity : {Fidelity::translated_writes, Fidelity::brief, Fidelity::exact}) {
+  bool has_raw_passed = false;
+  for (const Fidelity fidelity :
+       {Fidelity::translated_writes, Fidelity::brief, Fidelity::exact, Fidelity::connections}) {
     if (fidelity == Fidelity::translated_writes &&
         (transcript.has_lookup_by_time || !can_translate_writes(wire)))
       continue;
     Transcript raw = with_raw_steps(*again, wire, fidelity);
     raw.notes = transcript.notes;
     Conversion conversion = write_scenario(raw, {kOriginalRules});
-    conversion.difference = find_difference(conversion.scenario, raw);
+    conversion.difference = find_difference(conversion.scenario, raw, conversion.observed);
     raw_difference = conversion.difference;
+    has_raw_passed = has_raw_passed || raw_difference.empty();
     if (Candidate next = assess(std::move(conversion), raw); next.shortcomings < best.shortcomings)
       best = std::move(next);
     if (best.shortcomings == Shortcomings()) return std::move(best.result);
   }
-  if (!raw_difference.empty())
+  if (!has_raw_passed)
     best.result.conversion.notes.insert("Raw steps at the recorded times go another way. " + raw_difference);
   return std::move(best.result);
 }

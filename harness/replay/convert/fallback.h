@@ -11,9 +11,10 @@ struct Reproduction {
   std::vector<std::string>
       missing{};  // The sentences of the recording's diagnosis that the scenario's lacks.
   std::int64_t dropped_faults = 0;
-  // Released conversions ended well in spite of these two, so they change the verdict but not the exit code.
-  // The notes of the conversion describe them.
+  // Released conversions ended well in spite of these three, so they change the verdict but not the exit
+  // code. The notes of the conversion describe them.
   std::int64_t missing_flows = 0;
+  std::int64_t other_incidents = 0;
   bool needs_no_fault = false;
 };
 

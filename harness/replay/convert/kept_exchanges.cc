@@ -66,7 +66,7 @@ bool is_heartbeat(const Exchange& exchange) {
 
 // Whether sending it again changes nothing but the time at which its client was last heard.
 bool is_repeatable(const Exchange& exchange) {
-  return !exchange.is_struck && exchange.response && !exchange.api.empty() &&
+  return !exchange.is_struck && !exchange.before_pause && exchange.response && !exchange.api.empty() &&
          (exchange.only_reads() || is_heartbeat(exchange) || !exchange.error.empty() ||
           exchange.purpose == Purpose::fetch || exchange.purpose == Purpose::position);
 }
@@ -103,6 +103,7 @@ class Selection {
   }
   bool matters(const Exchange& exchange) const {
     if (exchange.is_struck) return true;
+    if (exchange.is_idle && exchange.error.empty()) return false;
     if (exchange.is_plain_write && fidelity_ == Fidelity::translated_writes) return false;
     if (!exchange.response) return !exchange.only_reads() && exchange.purpose != Purpose::fetch;
     if (exchange.error.empty()) return !exchange.only_reads();
@@ -110,13 +111,14 @@ class Selection {
     if (exchange.error.find("FETCH_SESSION") != std::string::npos || exchange.api == "ApiVersions")
       return false;
     if (diagnosed_errors_.contains(exchange.error)) return true;
-    return !announces_topic(exchange) && (fidelity_ == Fidelity::exact || !is_misdirected(exchange));
+    return !announces_topic(exchange) &&
+           (is_exact(fidelity_) || exchange.before_pause || !is_misdirected(exchange));
   }
 
   // A member must be heard three times in a session, as real ones are.
   DurationNs longest_silence_ns(const Exchange& exchange) const {
     const std::int64_t session_ms = wire_.links[exchange.link].session_timeout_ms;
-    if (fidelity_ == Fidelity::exact) return kShortestSession_ns / 3;
+    if (is_exact(fidelity_)) return kShortestSession_ns / 3;
     return (session_ms > 0 ? from_ms(session_ms) : kUsualSession_ns) / 3;
   }
   void add(std::size_t index) {
@@ -144,7 +146,7 @@ class Selection {
   // A session expires, and the diagnosis counts a silence, from the last request.
   void end(const Run& run) {
     const Exchange& last = wire_.exchanges[run.last];
-    if (fidelity_ == Fidelity::exact || is_heartbeat(last) || !last.error.empty()) kept_[run.last] = true;
+    if (is_exact(fidelity_) || is_heartbeat(last) || !last.error.empty()) kept_[run.last] = true;
   }
 
   const Wire& wire_;
@@ -159,8 +161,8 @@ class Selection {
 
 bool can_translate_writes(const Wire& wire) {
   const auto is_eventful = [](const Exchange& one) {
-    return one.is_plain_write &&
-           (one.is_struck || !one.response || (!one.error.empty() && !is_misdirected(one)));
+    return one.is_plain_write && (one.is_struck || one.meets_pause || !one.response ||
+                                  (!one.error.empty() && !is_misdirected(one)));
   };
   return std::ranges::any_of(wire.exchanges, &Exchange::is_plain_write) &&
          std::ranges::none_of(wire.exchanges, is_eventful);

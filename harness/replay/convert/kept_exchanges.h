@@ -13,7 +13,14 @@ enum class Fidelity : std::uint8_t {
   translated_writes,  // As `brief`, but plain Kafka producers stay simulated ones.
   brief,              // Requests go to leaders and coordinators, whoever they are. Short pauses are left out.
   exact,              // They go to the recorded brokers, at the recorded times.
+  // As `exact`, but each Pulsar connection is one client, which writes together what its broker has read
+  // together. A Fetch expects no watermark, because a write that it has overtaken would come first.
+  connections,
 };
+
+constexpr bool is_exact(Fidelity fidelity) {
+  return fidelity == Fidelity::exact || fidelity == Fidelity::connections;
+}
 
 // Whether simulated producers can stand in for all plain ones.
 bool can_translate_writes(const Wire& wire);

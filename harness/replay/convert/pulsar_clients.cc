@@ -184,16 +184,14 @@ class PulsarClients final : public Observer {
     ask(subject, command, command.producer_id, std::move(client));
     openings_[{subject.connection, command.request_id}].topic_epoch = command.topic_epoch;
   }
-  // Most consumers have random names, so they are named after their subscription.
+  // The names of consumers decide which one is active, and who gets which key.
   void ask_to_consume(const CommandSubject& subject, const pulsar::CommandSubscribe& command) {
     constexpr std::array<const char*, 4> kTypes = {"Exclusive", "Shared", "Failover", "Key_Shared"};
     if (!command.durable) return draft_.note_untranslated("Pulsar readers are left out.");
     Client client{command.subscription, "pulsar_consumer", {{"subscription", command.subscription}}};
     const auto type = static_cast<std::size_t>(command.sub_type);
     if (type > 0 && type < kTypes.size()) client.options["type"] = kTypes[type];
-    // The names of Key_Shared consumers decide who gets which key.
-    if (command.sub_type == pulsar::SubscriptionType::key_shared)
-      client.name = command.consumer_name.value_or(client.name);
+    if (!command.consumer_name.value_or("").empty()) client.name = *command.consumer_name;
     if (command.initial_position == pulsar::InitialPosition::latest)
       client.options["initial_position"] = "latest";
     if (command.read_compacted) client.options["read_compacted"] = true;
@@ -283,10 +281,11 @@ class PulsarClients final : public Observer {
                 .place = link->second.place,
                 .transaction = join_transaction(sent.transaction, link->second.client)};
     for (auto& [index, record] : messages_in(frame, send.place)) send.records.push_back(std::move(record));
-    if (!send.records.empty()) sends_[{connection, sent.id}] = draft_.begin(std::move(send), connection);
+    if (!send.records.empty())
+      sends_.emplace(std::pair(connection, sent.id), draft_.begin(std::move(send), connection));
   }
   void end_send(ConnectionId connection, const messaging::PulsarOutcome& outcome) {
-    const auto send = sends_.extract({connection, outcome.id});
+    const auto send = extract_oldest(sends_, {connection, outcome.id});
     if (!send) return;
     if (outcome.error) return draft_.refuse(send.mapped(), pulsar::server_error_name(*outcome.error));
     outcome.is_duplicate ? draft_.refuse(send.mapped(), "") : draft_.confirm(send.mapped());
@@ -346,7 +345,7 @@ class PulsarClients final : public Observer {
   std::map<Id, Link> producers_;
   std::map<Id, Link> consumers_;
   std::map<std::string, std::size_t> latest_;  // By options and name.
-  std::map<std::pair<ConnectionId, messaging::SendId>, ActionRef> sends_;
+  std::multimap<std::pair<ConnectionId, messaging::SendId>, ActionRef> sends_;
   std::set<std::string> refused_;  // By options, name and error.
   std::multimap<Id, ActionRef> ends_;
   std::map<std::string, std::set<std::size_t>> participants_;  // By transaction.

@@ -4,6 +4,7 @@
 
 #include "harness/replay/convert/assigned_ids.h"
 #include "harness/replay/convert/names.h"
+#include "harness/replay/convert/request_bodies.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness::convert {
@@ -12,9 +13,31 @@ namespace {
 constexpr DurationNs kShortestBriefPause_ns = 200 * kMillisecond_ns;
 constexpr std::int64_t kUsualWait_ms = 30'000;       // of `request` and `pulsar_request`
 constexpr std::int64_t kUsualPatience_ms = 300'000;  // of any step
+constexpr DurationNs kLongestHarmlessSilence_ns = 3 * kSecond_ns;
+
+// Returns the fields by which a Pulsar step finds the frame of the exchange among others.
+json::object ids_of(const Exchange& exchange) {
+  const json::object& frame = exchange.response ? *exchange.response : exchange.body;
+  if (exchange.awaited == "response" && frame.contains("requestId"))
+    return {{"requestId", frame.at("requestId")}};
+  json::object ids;
+  for (const char* const name : {"producerId", "sequenceId", "consumerId"}) {
+    if (frame.contains(name)) ids[name] = frame.at(name);
+  }
+  return ids;
+}
+
+void erase_watermarks(json::object& outcome) {
+  if (!outcome.contains("responses")) return;
+  for (json::value& topic : outcome.at("responses").as_array()) {
+    if (!topic.as_object().contains("partitions")) continue;
+    for (json::value& partition : topic.at("partitions").as_array())
+      partition = without(without(partition.as_object(), "highWatermark"), "lastStableOffset");
+  }
+}
 
 struct Event {
-  enum class Kind : std::uint8_t { action, ask, end, close, hit, topic, expiry };
+  enum class Kind : std::uint8_t { action, open, ask, end, close, hit, topic, expiry };
   Moment at;
   Kind kind = Kind::action;
   std::size_t index = 0;  // in the list of the wire that `kind` names
@@ -35,6 +58,8 @@ class RawWriter {
     for (const Hit& hit : wire.hits) {
       if (hit.exchange) hits_.emplace(*hit.exchange, &hit);
     }
+    for (const Jump& jump : wire.jumps)
+      skipped_before_ns_.push_back(skipped_before_ns_.back() + jump.end_ns - jump.begin_ns);
     std::uint64_t end = 0;
     for (std::size_t index = 0; index < kept_.size(); ++index) {
       const Exchange& one = wire.exchanges[index];
@@ -49,7 +74,8 @@ class RawWriter {
     for (std::size_t at = 0; at < events_.size(); ++at) {
       const Event& event = events_[at];
       if (event.kind == Event::Kind::action) write_action(*event.action);
-      if (event.kind == Event::Kind::ask) write_request(event.index, ends_undisturbed(at));
+      if (event.kind == Event::Kind::open) client_for(wire_.exchanges[event.index]);
+      if (event.kind == Event::Kind::ask) write_request(at);
       if (event.kind == Event::Kind::end) write_response(event.index);
       if (event.kind == Event::Kind::close) write_closing(event.index);
       if (event.kind == Event::Kind::hit) write_hit_without_request(wire_.hits[event.index]);
@@ -90,16 +116,40 @@ class RawWriter {
     for (std::size_t index = 0; index < items.size(); ++index)
       events_.push_back({items[index].at, kind, index});
   }
+  // Whether the broker has read the second command without a break after the first. A rule must be added
+  // between them, or it would strike the first.
+  bool are_read_together(const Exchange& first, const Exchange& second) const {
+    return fidelity_ == Fidelity::connections && wire_.links[second.link].is_pulsar &&
+           first.step == second.step && client_of(first.link) == client_of(second.link) &&
+           !second.is_struck && !second.before_pause;
+  }
+  void list_exchanges() {
+    std::optional<Event> previous;
+    for (std::size_t index = 0; index < kept_.size(); ++index) {
+      if (!kept_[index]) continue;
+      const Exchange& exchange = wire_.exchanges[index];
+      // A paused broker would not respond to CONNECT.
+      if (exchange.before_pause && wire_.links[exchange.link].is_pulsar)
+        events_.push_back({*exchange.before_pause, Event::Kind::open, index});
+      Event ask{exchange.asked, Event::Kind::ask, index};
+      if (!exchange.api.empty()) {
+        if (previous && !wire_.exchanges[previous->index].before_pause &&
+            are_read_together(wire_.exchanges[previous->index], exchange)) {
+          ask.at = previous->at;
+          unflushed_.insert(previous->index);
+        }
+        previous = ask;
+      }
+      events_.push_back(ask);
+      events_.push_back({exchange.ended, Event::Kind::end, index});
+    }
+  }
   void list_events() {
     for (const Action& action : transcript_.actions) {
       if (stays(action))
         events_.push_back({{action.sequence, action.begin_ns}, Event::Kind::action, 0, &action});
     }
-    for (std::size_t index = 0; index < kept_.size(); ++index) {
-      if (!kept_[index]) continue;
-      events_.push_back({wire_.exchanges[index].asked, Event::Kind::ask, index});
-      events_.push_back({wire_.exchanges[index].ended, Event::Kind::end, index});
-    }
+    list_exchanges();
     for (std::size_t index = 0; index < wire_.links.size(); ++index) {
       if (const auto& closed = wire_.links[index].closed)
         events_.push_back({*closed, Event::Kind::close, index});
@@ -114,6 +164,8 @@ class RawWriter {
   // Whether the request that begins at this event needs no later step for its response.
   bool ends_undisturbed(std::size_t at) const {
     const Exchange& exchange = wire_.exchanges[events_[at].index];
+    if (skipped_ns(exchange.ended.time_ns) - skipped_ns(exchange.asked.time_ns) > kLongestHarmlessSilence_ns)
+      return false;
     for (std::size_t next = at + 1; events_[next].at.sequence < exchange.ended.sequence; ++next) {
       const Event& event = events_[next];
       const bool is_unasked = event.kind == Event::Kind::ask && wire_.exchanges[event.index].api.empty();
@@ -132,10 +184,20 @@ class RawWriter {
     return step;
   }
   StepRef add(json::object call) { return insert(out_.end(), std::move(call)); }
+  // Returns how much of the time up to then has passed in jumps.
+  DurationNs skipped_ns(TimeNs time_ns) const {
+    const auto later = std::ranges::upper_bound(wire_.jumps, time_ns, {}, &Jump::begin_ns);
+    if (later == wire_.jumps.begin()) return 0;
+    const Jump& last = *std::prev(later);
+    return skipped_before_ns_[&last - wire_.jumps.data()] + std::min(time_ns, last.end_ns) - last.begin_ns;
+  }
   void advance_to(TimeNs time_ns) {
     const std::int64_t gap_ms = to_ms(time_ns - clock_ns_);
-    if (from_ms(gap_ms) < (fidelity_ == Fidelity::exact ? kMillisecond_ns : kShortestBriefPause_ns)) return;
-    add({{"do", "advance"}, {"ms", gap_ms}});
+    const DurationNs least_ns = is_exact(fidelity_) ? kMillisecond_ns : kShortestBriefPause_ns;
+    if (from_ms(gap_ms) < least_ns) return;
+    const std::int64_t skipped_ms = std::min(gap_ms, to_ms(skipped_ns(time_ns) - skipped_ns(clock_ns_)));
+    if (gap_ms > skipped_ms) add({{"do", "advance"}, {"ms", gap_ms - skipped_ms}});
+    if (skipped_ms > 0) add({{"do", "advance"}, {"ms", skipped_ms}, {"silence_counts", false}});
     clock_ns_ += from_ms(gap_ms);
   }
   void mark_cause(TimeNs end_ns) {
@@ -187,17 +249,25 @@ class RawWriter {
     write_hit(hit, last_cause_ && hit.at.time_ns <= last_cause_end_ns_ ? *last_cause_ : out_.end());
   }
 
+  // Returns the link under which the client of this one is known.
+  std::size_t client_of(std::size_t link) const {
+    return fidelity_ == Fidelity::connections ? wire_.links[link].first_of_connection : link;
+  }
+  bool goes_to_recorded_broker(const Exchange& exchange) const {
+    return is_exact(fidelity_) || exchange.meets_pause || is_misdirected(exchange);
+  }
   const std::string& client_for(const Exchange& exchange) {
-    const auto [known, is_new] = clients_.try_emplace(exchange.link);
+    const auto [known, is_new] = clients_.try_emplace(client_of(exchange.link));
     if (!is_new) return known->second;
     const Link& link = wire_.links[exchange.link];
-    const std::string stem = name_stem(link.name);
+    const std::string stem =
+        link.is_pulsar && fidelity_ == Fidelity::connections ? "pulsar" : name_stem(link.name);
     known->second = names_.take(stem.empty() ? "client" : stem);
     json::object call{{"do", "add_client"}, {"name", known->second}};
     if (!link.is_pulsar) {
       call["kafka_admin"] = json::object();
       if (known->second != link.name) call["client_id"] = link.name;
-    } else if (fidelity_ == Fidelity::exact || link.topic.empty() || is_misdirected(exchange)) {
+    } else if (goes_to_recorded_broker(exchange) || link.topic.empty()) {
       call["pulsar_connection"] = json::object{{"broker", link.broker}};
     } else {
       call["pulsar_connection"] = json::object{{"topic", link.topic}};
@@ -216,8 +286,7 @@ class RawWriter {
     if (link.is_pulsar) return call;
     call["version"] = exchange.version;
     const bool has_unknown_addressee = exchange.error.starts_with("UNKNOWN_TOPIC") && !exchange.is_struck;
-    if (fidelity_ == Fidelity::exact || exchange.role.empty() || is_misdirected(exchange) ||
-        has_unknown_addressee) {
+    if (goes_to_recorded_broker(exchange) || exchange.role.empty() || has_unknown_addressee) {
       call["broker"] = link.broker;
     } else {
       for (const auto& field : exchange.role) call[field.key()] = field.value();
@@ -243,9 +312,10 @@ class RawWriter {
       step->expect = json::object{{"error", link.is_pulsar ? pulsar_error : "NETWORK_EXCEPTION"}};
       return;
     }
-    if (const json::object outcome = outcome_of(*exchange.response); !outcome.empty())
-      step->expect = json::object{{"response", json::serialize(outcome)}};
-    ids_.offer(*exchange.response, link.is_pulsar, clients_.at(exchange.link), step);
+    json::object outcome = outcome_of(*exchange.response);
+    if (fidelity_ == Fidelity::connections && exchange.api == "Fetch") erase_watermarks(outcome);
+    if (!outcome.empty()) step->expect = json::object{{"response", json::serialize(outcome)}};
+    ids_.offer(*exchange.response, link.is_pulsar, client_for(exchange), step);
   }
 
   void note_lookup(const json::object& body) {
@@ -253,7 +323,20 @@ class RawWriter {
     for (const json::value& topic : items(member(body, "topics")))
       sought_topics_.insert(controller::full_topic_name(text_at(topic, "name")));
   }
-  void write_request(std::size_t index, bool is_undisturbed) {
+  // A step takes the oldest frame of its kind, so it names its own wherever another may be there.
+  void put_awaited(const Exchange& exchange, json::object& call) {
+    call["receive"] = exchange.awaited;
+    bool has_rivals = fidelity_ == Fidelity::connections;
+    if (exchange.awaited == "response") {
+      std::int64_t& unreceived = unreceived_[client_of(exchange.link)];
+      has_rivals = exchange.api.empty() || unreceived > 1;
+      if (exchange.response && !exchange.api.empty() && member(*exchange.response, "producerReady") != false)
+        --unreceived;
+    }
+    if (has_rivals) call["matching"] = json::serialize(ids_of(exchange));
+  }
+  void write_request(std::size_t at) {
+    const std::size_t index = events_[at].index;
     const Exchange& exchange = wire_.exchanges[index];
     const bool is_pulsar = wire_.links[exchange.link].is_pulsar;
     advance_to(exchange.asked.time_ns);
@@ -264,8 +347,10 @@ class RawWriter {
     // Only a fault makes a missing response worth an expectation. Otherwise its client has just left.
     const bool is_judged =
         (exchange.response || exchange.is_struck) && (!is_pulsar || !exchange.awaited.empty());
-    const bool waits = is_judged && is_undisturbed;
-    if (is_pulsar && waits) call["receive"] = exchange.awaited;
+    const bool waits = is_judged && !unflushed_.contains(index) && ends_undisturbed(at);
+    if (unflushed_.contains(index)) call["flush"] = false;
+    if (!exchange.api.empty() && !exchange.awaited.empty()) ++unreceived_[client_of(exchange.link)];
+    if (is_pulsar && waits) put_awaited(exchange, call);
     if (!is_pulsar || waits) limit_wait(exchange, took_ns, call);
     const StepRef step = add(std::move(call));
     mark_cause(exchange.ended.time_ns);
@@ -290,8 +375,8 @@ class RawWriter {
     const TimeNs due_ns = started.mapped().clock_ns + (exchange.ended.time_ns - exchange.asked.time_ns);
     json::object call{{"get", "operation"}, {"id", started.mapped().name}};
     if (wire_.links[exchange.link].is_pulsar) {
-      call = {
-          {"do", "pulsar_request"}, {"client", clients_.at(exchange.link)}, {"receive", exchange.awaited}};
+      call = {{"do", "pulsar_request"}, {"client", client_for(exchange)}};
+      put_awaited(exchange, call);
       limit_wait(exchange, due_ns - clock_ns_, call);
     }
     expect_response(exchange, add(std::move(call)));
@@ -303,7 +388,7 @@ class RawWriter {
     if (client == clients_.end()) return;
     const bool is_noticed =
         (link.is_pulsar || noticed_.contains(index)) && link.closed->time_ns < transcript_.end_ns;
-    if (!is_noticed && fidelity_ != Fidelity::exact) return;
+    if (!is_noticed && !is_exact(fidelity_)) return;
     advance_to(link.closed->time_ns);
     add({{"do", "remove_client"}, {"client", client->second}});
   }
@@ -317,6 +402,10 @@ class RawWriter {
   std::map<std::uint64_t, std::uint64_t> topic_changes_;
   std::set<std::string> sought_topics_;  // Raw steps have looked them up. They have Pulsar's full names.
   std::vector<Event> events_;
+  std::vector<DurationNs> skipped_before_ns_ = {0};  // by jump
+  std::set<std::size_t> unflushed_;                  // These commands leave together with the next one.
+  std::map<std::size_t, std::int64_t>
+      unreceived_;  // For each Pulsar client, the responses that no step has taken.
   std::list<Action> out_;
   TimeNs clock_ns_;  // The steps so far reach about this time of the recording.
   std::optional<std::list<Action>::iterator> last_cause_;

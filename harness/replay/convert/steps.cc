@@ -73,8 +73,15 @@ class StepWriter {
       if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit)
         places_[*action.client].insert(action.place);
       if (text_at(action.call, "do") == "add_client") names_.reserve(text_at(action.call, "name"));
-      if (text_at(action.call, "do") == "pulsar_admin_request") is_administered_ = true;
+      if (text_at(action.call, "do") == "pulsar_admin_request") are_producers_noticed_ = true;
       if (action.kind == Action::Kind::send && action.records.size() > 1) batched_.insert(action.place.first);
+    }
+    for (const Client& client : transcript.clients) {
+      kinds_[client.name].insert(client.kind);
+      if (client.options.contains("access_mode") || client.options.contains("schema"))
+        are_producers_noticed_ = true;
+      if (text_at(client.options, "type") == "Key_Shared")
+        key_shared_.insert(text_at(client.options, "topic"));
     }
     std::map<std::size_t, bool> sends_later;
     for (auto at = transcript.actions.rbegin(); at != transcript.actions.rend(); ++at) {
@@ -195,14 +202,12 @@ class StepWriter {
 
   std::string new_name(const Client& client) {
     std::string stem = name_stem(client.name);
-    // One client id often stands for a producer and a consumer.
-    const auto is_namesake = [&client](const Client& other) {
-      return other.name == client.name && other.kind != client.kind;
-    };
+    // One client id often stands for a producer and a consumer. A Pulsar consumer's name decides what it
+    // gets.
     const std::string role = client.kind.substr(client.kind.rfind('_') + 1);
     if (stem.empty()) {
       stem = role;
-    } else if (std::ranges::any_of(transcript_.clients, is_namesake)) {
+    } else if (kinds_.at(client.name).size() > 1 && client.kind != "pulsar_consumer") {
       stem += "-" + role;
     }
     return names_.take(stem);
@@ -324,14 +329,9 @@ class StepWriter {
 
   // Key_Shared may route a batch by its first key, so the parts of a split one would reach other consumers.
   bool must_stay_whole(const Action& send) const {
-    const auto has_other_key = [&send](const Record& one) { return one.key != send.records.front().key; };
-    const auto shares_keys = [&send](const Client& one) {
-      return text_at(one.options, "type") == "Key_Shared" &&
-             text_at(one.options, "topic") == send.place.first;
-    };
-    return client_of(send).kind == "kafka_producer" && send.error.empty() && send.transaction.empty() &&
-           std::ranges::any_of(send.records, has_other_key) &&
-           std::ranges::any_of(transcript_.clients, shares_keys);
+    return send.stays_whole &&
+           (has(*transcript_.whole_batches) ||
+            (client_of(send).kind == "kafka_producer" && key_shared_.contains(send.place.first)));
   }
   void write_without_client(const Place& place, const Records& records) {
     json::array list;
@@ -430,12 +430,6 @@ class StepWriter {
       if (word == "commit_transaction") committed_[key] = offset;
     }
   }
-  // Exclusive producers, the check of a schema and the admin API all notice a producer that has stayed.
-  bool are_producers_noticed() const {
-    return is_administered_ || std::ranges::any_of(transcript_.clients, [](const Client& one) {
-             return one.options.contains("access_mode") || one.options.contains("schema");
-           });
-  }
   void write_departure(const Action& action) {
     const Client& client = client_of(action);
     const std::string group = text_at(client.options, "group");
@@ -453,7 +447,7 @@ class StepWriter {
       }
       // Nobody else notices the end of a client that holds nothing.
       const bool holds = !group.empty() || !actor.transaction.empty() || client.kind == "pulsar_consumer" ||
-                         (client.kind == "pulsar_producer" && are_producers_noticed());
+                         (client.kind == "pulsar_producer" && are_producers_noticed_);
       if (action.kind == Action::Kind::leave) {
         if (holds && !is_assigned(action) && !actor.is_paused) tell(actor, "leave");
       } else if (holds) {
@@ -512,7 +506,10 @@ class StepWriter {
   TimeNs now_ns_ = 0;
   std::optional<TimeNs> written_ns_;  // The steps so far reach this time of the recording.
   bool is_cluster_busy_ = false;
-  bool is_administered_ = false;
+  // Exclusive producers, the check of a schema and the admin API all notice a producer that has stayed.
+  bool are_producers_noticed_ = false;
+  std::map<std::string, std::set<std::string>> kinds_;  // Those of the clients with each name.
+  std::set<std::string> key_shared_;                    // The topics that have such a consumer.
   std::map<ActorId, Actor> actors_;
   std::map<std::size_t, std::set<Place>> places_;  // What each consumer ever reads or commits.
   std::map<std::pair<std::string, Place>, std::int64_t> committed_;

@@ -211,12 +211,35 @@ void note_silent_consumers(Transcript& out) {
   }
 }
 
+// Pulsar routes, redelivers and counts whole entries, so its consumers notice a batch that is split.
+void find_whole_batches(Transcript& out) {
+  std::set<std::string> subscribed;
+  for (const Client& client : out.clients) {
+    if (client.kind == "pulsar_consumer") subscribed.insert(text_at(client.options, "topic"));
+  }
+  for (Action& send : out.actions) {
+    if (send.kind != Action::Kind::send || !send.error.empty() || !send.transaction.empty()) continue;
+    const json::object& options = out.clients[*send.client].options;
+    send.stays_whole = subscribed.contains(send.place.first) && !options.contains("schema") &&
+                       !options.contains("access_mode") &&
+                       std::ranges::any_of(send.records, [&send](const Record& one) {
+                         return one.key != send.records.front().key;
+                       });
+    if (send.stays_whole) out.whole_batches = out.details.size();
+  }
+  if (out.whole_batches)
+    out.details.emplace_back(
+        "A batch is split where its keys change, because `write_records` does not meet what its producer "
+        "met.");
+}
+
 ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const JournalReader& journal,
                          Wire* wire) {
   const auto kafka_watcher = watch_kafka_clients(draft);
   const auto pulsar_watcher = watch_pulsar_clients(draft);
   HttpClients http_clients(draft, simulated);
-  const auto tap = wire == nullptr ? nullptr : std::make_unique<WireTap>(draft, *wire);
+  Arrivals arrivals(draft);
+  const auto tap = wire == nullptr ? nullptr : std::make_unique<WireTap>(draft, arrivals, *wire);
   DraftObserver observer(draft);
   const Observation observation{simulated.kernel().observers(), observer};
   simulated.on_execute([&](std::string_view request) {
@@ -232,6 +255,7 @@ ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const Journa
     draft.catch_up();
     http_clients.on_input(input);
     if (tap) tap->on_input(input);
+    arrivals.on_input(input);
   };
   ReplayResult result = replay_on(simulated, journal, watching);
   draft.catch_up();
@@ -255,8 +279,10 @@ StatusOr<Transcript> transcribe(const JournalReader& journal, Wire* wire) {
   SimulatedCluster simulated(*options);
   Draft draft(simulated, out);
   RunTroubles troubles(simulated.cluster());
+  RunIncidents incidents(simulated.cluster());
   const ReplayResult result = replay_into(draft, simulated, journal, wire);
   out.troubles = troubles.finish();
+  out.incidents = incidents.finish();
   for (const Trouble& trouble : out.troubles) {
     if (trouble.error == diagnosis::kAdvice)
       out.notes.insert("The scenario is not checked for this advice: " + trouble.text);
@@ -277,6 +303,7 @@ StatusOr<Transcript> transcribe(const JournalReader& journal, Wire* wire) {
   }
   draft.finish();
   note_silent_consumers(out);
+  find_whole_batches(out);
   return out;
 }
 

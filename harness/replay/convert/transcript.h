@@ -13,6 +13,7 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/journal/reader.h"
 #include "harness/core/messaging/records.h"
+#include "harness/replay/convert/incidents.h"
 #include "harness/replay/scenario/scenario.h"
 #include "sim/faults/rules.h"
 
@@ -33,6 +34,11 @@ using messaging::Records;
 
 // So many records of each partition are expected at the end of a scenario. It is one page of `read_records`.
 inline constexpr std::int64_t kMostExpectedRecords = 10'000;
+
+struct Moment {
+  std::uint64_t sequence = 0;  // As in Action.
+  TimeNs time_ns = 0;
+};
 
 // One instance of a real producer or consumer.
 struct Client {
@@ -78,6 +84,7 @@ struct Action {
   bool is_background = false;       // The next action began before this command had its response.
   std::optional<Detail> held_by{};  // With that detail, a rule holds this action while others go on.
   bool is_retried = false;          // It was held and never confirmed, and its client has sent it again.
+  bool stays_whole = false;         // With `whole_batches`, this send of several keys is one step.
   bool adds_hold = false;           // It adds a rule that holds a step of the cluster.
   std::optional<Detail> needs{};
   std::optional<Detail> unless{};  // That detail brings this action about by itself.
@@ -101,15 +108,18 @@ struct Transcript {
   std::set<std::string> untranslated;       // Each names something that only raw steps can express.
   FiredFaults faults;                       // Those that need a rule, because no step expresses them.
   std::optional<Detail> consumer_schemas;
+  std::optional<Detail> whole_batches;  // Without it, a batch is split where its keys change.
   bool has_real_clients = false;
   bool has_untranslated_refusal = false;
-  bool has_lookup_by_time = false;  // The timestamps of records have decided a response.
-  std::string problem;              // It says why the recording is partial.
+  bool has_waiting_request = false;  // One that changes something has waited at a paused broker.
+  bool has_lookup_by_time = false;   // The timestamps of records have decided a response.
+  std::string problem;               // It says why the recording is partial.
 
   TimeNs begin_ns = 0;
   TimeNs end_ns = 0;
-  std::string violation;                // The invariant that has ended the run.
-  std::vector<Trouble> troubles;        // the diagnosis, which has every fatal error
+  std::string violation;          // The invariant that has ended the run.
+  std::vector<Trouble> troubles;  // the diagnosis, which has every fatal error
+  Incidents incidents;
   std::map<std::string, Records> logs;  // The committed records, by topic.
   Records stored;                       // It also has those of open and aborted transactions.
   std::map<std::string, std::map<Place, std::int64_t>> offsets;          // By group.

@@ -12,14 +12,16 @@ namespace wt::harness::convert {
 
 using requests::Purpose;
 
-struct Moment {
-  std::uint64_t sequence = 0;  // As in Action.
-  TimeNs time_ns = 0;
+// A request has lain unread at a paused broker.
+struct Wait {
+  Moment arrived;
+  Moment before_pause;
 };
 
 // A Kafka connection, or the part of a Pulsar connection that serves one producer, consumer or coordinator.
 struct Link {
-  std::string name{};  // The client id, or the name of the producer or subscription.
+  std::string name{};                   // The client id, or the name of the producer or consumer.
+  std::size_t first_of_connection = 0;  // The index of that link.
   bool is_pulsar = false;
   std::int32_t broker = -1;
   std::string topic{};                  // The broker was to own this Pulsar topic.
@@ -39,7 +41,11 @@ struct Exchange {
   std::optional<json::object> response{};  // Only one that has left the broker counts.
   std::string error{};
   Moment asked{};
-  Moment ended{};  // The response has come, or the client has stopped waiting for it.
+  Moment ended{};                        // The response has come, or the client has stopped waiting for it.
+  std::uint64_t step = 0;                // The broker has read it in this step of the kernel.
+  std::optional<Moment> before_pause{};  // It is set if the request has waited for the end of that pause.
+  bool meets_pause = false;  // Some broker was paused, which a search for the addressee might ask.
+  bool is_idle = false;      // This Fetch has waited through a pause, and has got nothing.
   bool is_struck = false;
   bool is_plain_write = false;  // A simulated producer without transactions can stand in for it.
 
@@ -66,12 +72,19 @@ struct Expiry {
   std::string error{};
 };
 
+// The clock has advanced, and the silence of clients has not counted.
+struct Jump {
+  TimeNs begin_ns = 0;
+  TimeNs end_ns = 0;
+};
+
 struct Wire {
   std::vector<Link> links;
   std::vector<Exchange> exchanges;
   std::vector<Hit> hits;
   std::vector<TopicId> topic_ids;
   std::vector<Expiry> expiries;
+  std::vector<Jump> jumps;
   std::set<std::string> notes;  // Each sentence names something that raw steps leave out too.
 };
 

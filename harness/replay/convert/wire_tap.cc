@@ -1,10 +1,8 @@
 #include "harness/replay/convert/wire_tap.h"
 
-#include <absl/strings/str_cat.h>
-
 #include <utility>
 
-#include "harness/core/messaging/pulsar_commands.h"
+#include "harness/core/journal/payloads.h"
 #include "sim/clients/raw_pulsar_client.h"
 #include "sim/cluster/pulsar_json.h"
 #include "sim/controller/names.h"
@@ -35,12 +33,6 @@ json::object role_of(const kafka::SeenRequest& seen, requests::Addressee address
   return {};
 }
 
-// Returns by what a Pulsar response finds its command.
-std::string response_id(const pulsar::CommandFields& fields) {
-  if (fields.request_id) return std::to_string(*fields.request_id);
-  return absl::StrCat(fields.producer_id.value_or(0), ":", fields.sequence_id);
-}
-
 std::string link_key(const pulsar::CommandFields& fields) {
   if (fields.producer_id) return "producer " + std::to_string(*fields.producer_id);
   return fields.consumer_id ? "consumer " + std::to_string(*fields.consumer_id) : "";
@@ -55,10 +47,6 @@ FaultAction action_on_connection(FaultAction action) {
 
 }  // namespace
 
-Moment WireTap::moment() {
-  return {draft_.next_sequence(), draft_.cluster().kernel().now()};
-}
-
 void WireTap::catch_up() {
   draft_.catch_up();
   const controller::ImagePtr image = draft_.cluster().image();
@@ -71,17 +59,24 @@ void WireTap::catch_up() {
 }
 
 std::size_t WireTap::link_for(Connection& connection, const std::string& key, Link link) {
+  link.first_of_connection = connection.links.empty()
+                                 ? wire_.links.size()
+                                 : wire_.links[connection.links.begin()->second].first_of_connection;
   const auto [known, is_new] = connection.links.try_emplace(key, wire_.links.size());
   if (is_new) wire_.links.push_back(std::move(link));
   return known->second;
 }
 
 // `id` is empty if no response will come.
-Exchange& WireTap::begin(Connection& connection, const std::string& id, Exchange exchange) {
-  exchange.asked = moment();
+Exchange& WireTap::begin(Connection& connection, std::optional<messaging::ExchangeId> id, Exchange exchange) {
+  const std::optional<Wait>& wait = arrivals_.wait();
+  exchange.asked = wait ? wait->arrived : moment();
   exchange.ended = moment();
+  exchange.step = draft_.cluster().kernel().steps();
+  if (wait) exchange.before_pause = wait->before_pause;
+  exchange.meets_pause = wait || arrivals_.is_any_paused();
   arriving_ = wire_.exchanges.size();
-  if (!id.empty()) connection.open[id] = *arriving_;
+  if (id) connection.open.emplace(*id, *arriving_);
   if (!exchange.only_reads() && exchange.purpose != Purpose::fetch && exchange.purpose != Purpose::permits) {
     working_ = arriving_;
     passes_.clear();
@@ -125,7 +120,7 @@ void WireTap::on_kafka_arrival(const events::KafkaArrival& event) {
   const std::size_t link = link_for(connection, "", {.name = seen.client_id, .broker = seen.broker});
   const auto* const produce = body.get<kafka::ProduceRequest>();
   const bool has_response = produce == nullptr || produce->acks != 0;
-  Exchange& exchange = begin(connection, has_response ? "request" : "",
+  Exchange& exchange = begin(connection, has_response ? std::optional(messaging::ExchangeId()) : std::nullopt,
                              {.link = link,
                               .api = api,
                               .purpose = traits.purpose,
@@ -151,17 +146,25 @@ Exchange* WireTap::open_request(ConnectionId connection) {
   return &wire_.exchanges[known->second.open.begin()->second];
 }
 
-// A Fetch changes nothing while it waits, so the scenario sends it when its response is ready.
+// A Fetch changes nothing while it waits, so the scenario sends it when its response is ready. After a pause
+// that would be too late, because the broker has then learnt what it has missed.
 json::object WireTap::take_fetch(Exchange& exchange, ConnectionId connection,
                                  const kafka::FetchResponse& response) {
   kafka::FetchResponse narrow = response;
   const kafka::FetchRequest request = connections_.at(connection).fetches.narrowed_to(narrow);
-  if (!exchange.is_struck) exchange.asked = moment();
+  const bool spans_pause = arrivals_.has_resumed_since(wire_.links[exchange.link].broker, exchange.asked);
+  const bool keeps_moment = exchange.is_struck || (spans_pause && !narrow.responses.empty());
+  if (!keeps_moment) {
+    exchange.asked = moment();
+    exchange.before_pause.reset();
+    exchange.meets_pause = arrivals_.is_any_paused();
+  }
+  if (spans_pause && !keeps_moment) exchange.is_idle = true;
   const json::value wait_ms = member(exchange.body, "maxWaitMs");
   const json::value min_bytes = member(exchange.body, "minBytes");
   exchange.body = readable_body(kafka::FetchRequest::kTable, &request, exchange.version);
-  if (exchange.is_struck && !wait_ms.is_null()) exchange.body["maxWaitMs"] = wait_ms;
-  if (exchange.is_struck && !min_bytes.is_null()) exchange.body["minBytes"] = min_bytes;
+  if (keeps_moment && !wait_ms.is_null()) exchange.body["maxWaitMs"] = wait_ms;
+  if (keeps_moment && !min_bytes.is_null()) exchange.body["minBytes"] = min_bytes;
   return cluster::parse_answer(kafka::trace_text(kafka::FetchResponse::kTable, &narrow, exchange.version));
 }
 
@@ -192,9 +195,19 @@ void WireTap::on_kafka_response(const events::KafkaResponse& event) {
   connections_.at(connection).open.clear();
 }
 
+void WireTap::follow_jumps(const Entry& input) {
+  const TimeNs now_ns = draft_.cluster().kernel().now();
+  if (input.kind == EntryKind::jump_ended && !wire_.jumps.empty())
+    wire_.jumps.back().end_ns = std::min(wire_.jumps.back().end_ns, now_ns);
+  AdvancePayload advance;
+  if (input.kind == EntryKind::advance && decode(input.payload.bytes(), advance) && !advance.silence_counts)
+    wire_.jumps.push_back({now_ns, saturating_add(now_ns, advance.by_ns)});
+}
+
 // A broker that is busy with a request notices only afterwards that its client has left.
 void WireTap::on_input(const Entry& input) {
   catch_up();
+  follow_jumps(input);
   if (input.kind != EntryKind::half_close && input.kind != EntryKind::reset) return;
   const Exchange* const waiting = open_request(input.connection);
   if (waiting == nullptr || wire_.links[waiting->link].is_pulsar) return;
@@ -218,6 +231,7 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
   Link link{.name = "lookup", .is_pulsar = true, .broker = subject.broker};
   if (!key.empty()) {
     link.name = fields.consumer_id ? subject.subscription : "producer";
+    if (fields.consumer_id && !fields.client_name.empty()) link.name = fields.client_name;
     link.topic = fields.topic;
   } else if (traits.addressee == requests::Addressee::transaction_coordinator) {
     const auto coordinator = number_at<std::int32_t>(body, fields.txnid_most_bits ? "txnidMostBits" : "tcId");
@@ -225,7 +239,7 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
     link.name = "transactions";
   }
   Connection& connection = connections_[subject.connection];
-  begin(connection, fields.has_response() ? response_id(fields) : "",
+  begin(connection, fields.has_response() ? std::optional(messaging::exchange_id_of(fields)) : std::nullopt,
         {.link = link_for(connection, key, std::move(link)),
          .api = api,
          .purpose = traits.purpose,
@@ -244,12 +258,12 @@ void WireTap::on_pulsar_response(const events::PulsarResponse& event) {
   catch_up();
   Exchange unasked{.awaited = *arrival == clients::PulsarArrival::message ? "message" : "close"};
   if (*arrival == clients::PulsarArrival::response) {
-    const auto open = connection.open.extract(response_id(fields));
+    const auto open = extract_oldest(connection.open, messaging::exchange_id_of(fields));
     if (!open) return;
     Exchange& exchange = wire_.exchanges[open.mapped()];
     if (!exchange.response) {
       // A producer that waits for exclusive access gets a second response.
-      if (member(response, "producerReady") == false) connection.open[open.key()] = open.mapped();
+      if (member(response, "producerReady") == false) connection.open.emplace(open.key(), open.mapped());
       exchange.error = text_at(response, "error");
       exchange.response = std::move(response);
       exchange.ended = moment();

@@ -6,6 +6,8 @@
 #include <set>
 #include <string>
 
+#include "harness/core/messaging/pulsar_commands.h"
+#include "harness/replay/convert/arrivals.h"
 #include "harness/replay/convert/draft.h"
 #include "harness/replay/convert/request_bodies.h"
 #include "harness/replay/convert/wire.h"
@@ -15,7 +17,8 @@ namespace wt::harness::convert {
 
 class WireTap final : public Observer {
  public:
-  WireTap(Draft& draft, Wire& wire) : draft_(draft), wire_(wire) {}
+  WireTap(Draft& draft, const Arrivals& arrivals, Wire& wire)
+      : draft_(draft), arrivals_(arrivals), wire_(wire) {}
 
   void on_kafka_arrival(const events::KafkaArrival& event) override;
   void on_kafka_result(const events::KafkaResult& event) override;
@@ -33,21 +36,23 @@ class WireTap final : public Observer {
   struct Connection {
     std::map<std::string, std::size_t> links;
     // The exchanges that wait for a response. Kafka has one at a time, and Pulsar's go by their ids.
-    std::map<std::string, std::size_t> open;
+    std::multimap<messaging::ExchangeId, std::size_t> open;
     FetchSession fetches;
   };
 
-  Moment moment();
+  Moment moment() { return draft_.moment(); }
   void catch_up();
   std::size_t link_for(Connection& connection, const std::string& key, Link link);
-  Exchange& begin(Connection& connection, const std::string& id, Exchange exchange);
+  Exchange& begin(Connection& connection, std::optional<messaging::ExchangeId> id, Exchange exchange);
   Exchange* open_request(ConnectionId connection);
   json::object take_fetch(Exchange& exchange, ConnectionId connection, const kafka::FetchResponse& response);
+  void follow_jumps(const Entry& input);
   void give_up(Connection& connection);
   void close(Connection& connection);
   std::optional<std::size_t> struck_at(std::uint64_t point_hash) const;
 
   Draft& draft_;
+  const Arrivals& arrivals_;
   Wire& wire_;
   std::map<ConnectionId, Connection> connections_;
   std::optional<std::size_t> arriving_;     // The latest request, if it is of a real client.

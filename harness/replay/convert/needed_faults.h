@@ -1,0 +1,12 @@
+// Whether a scenario would notice that its problem is gone.
+#pragma once
+
+#include "harness/replay/convert/conversion.h"
+
+namespace wt::harness::convert {
+
+// Whether a trouble with records goes away with the faults that cause it, while every step that looks at
+// those records still passes. A trouble that stays has another cause.
+bool passes_without_cause(const Conversion& conversion, const Transcript& transcript);
+
+}  // namespace wt::harness::convert
