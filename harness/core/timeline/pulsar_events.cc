@@ -8,6 +8,7 @@
 #include "sim/clients/request_traits.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kafka/wire/trace_text.h"
+#include "sim/network/events.h"
 #include "sim/pulsar/handlers/outcomes.h"
 #include "sim/pulsar/handlers/response_faults.h"
 #include "sim/pulsar/wire/commands_consume.h"
@@ -106,11 +107,6 @@ void PulsarEvents::on_pulsar_arrival(const events::PulsarArrival& event) {
   const pulsar::CommandSubject& subject = event.subject;
   const pulsar::CommandFields& command = subject.command;
   if (command.type == CommandType::ping || command.type == CommandType::pong) return;
-  // Clients come and go even if nobody reads the timeline for a week.
-  if (waiting_.size() + clients_.size() >= next_sweep_at_) {
-    give_up_lost();
-    next_sweep_at_ = 2 * (waiting_.size() + clients_.size()) + 1000;
-  }
   const std::string place = place_of(subject.topic, subject.partition, subject.subscription);
   if (command.type == CommandType::close_producer || command.type == CommandType::close_consumer) {
     clients_.erase(client_key(subject.connection, command));
@@ -150,7 +146,8 @@ void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
   const std::string what = printable(place.empty() ? name : name + " " + place);
   bool is_listed = false;
   for (auto one = waiting_.lower_bound({site.connection, false, 0, 0});
-       one != waiting_.end() && std::get<0>(one->first) == site.connection; ++one) {
+       one != waiting_.end() && std::get<0>(one->first) == site.connection && !std::get<1>(one->first);
+       ++one) {
     TimelineEvent& waiting = one->second;
     if (waiting.what != what) continue;
     is_listed = true;
@@ -242,15 +239,21 @@ void PulsarEvents::give_up(const TimelineEvent& waiting) {
   event->failed = !event->routine;
 }
 
+// Clients come and go even if nobody reads the timeline for a week.
+void PulsarEvents::on_connection_end(const events::ConnectionEnd& end) {
+  constexpr std::size_t kMostEnded = 1000;
+  if (ended_.size() == kMostEnded) give_up_lost();
+  ended_.insert(end.connection);
+}
+
 void PulsarEvents::give_up_lost() {
-  const auto is_lost = [this](const auto& item) {
-    return !cluster_.streams().exists(std::get<0>(item.first));
-  };
-  for (const auto& item : waiting_) {
-    if (is_lost(item)) give_up(item.second);
+  for (const std::uint64_t connection : std::exchange(ended_, {})) {
+    for (auto at = waiting_.lower_bound({connection, false, 0, 0});
+         at != waiting_.end() && std::get<0>(at->first) == connection; at = waiting_.erase(at))
+      give_up(at->second);
+    clients_.erase(clients_.lower_bound({connection, false, 0}),
+                   clients_.lower_bound({connection + 1, false, 0}));
   }
-  std::erase_if(waiting_, is_lost);
-  std::erase_if(clients_, is_lost);
 }
 
 }  // namespace wt::harness::timeline

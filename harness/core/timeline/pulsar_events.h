@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -27,6 +28,7 @@ class PulsarEvents final : public Observer {
   void on_fault_hit(const events::FaultHit& event) override;
   // Completes the commands whose connection is gone, since they will get no response.
   void give_up_lost();
+  void on_connection_end(const events::ConnectionEnd& end) override;
 
  private:
   // A producer or consumer.
@@ -54,7 +56,7 @@ class PulsarEvents final : public Observer {
   bool in_full_;
   std::multimap<RequestKey, TimelineEvent> waiting_;  // An event has an id if it is in the list already.
   std::map<ClientKey, Client> clients_;
-  std::size_t next_sweep_at_ = 1000;
+  std::set<std::uint64_t> ended_;  // the connections that give_up_lost() has yet to clear
 };
 
 }  // namespace wt::harness::timeline

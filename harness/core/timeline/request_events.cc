@@ -8,6 +8,7 @@
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/trace_text.h"
+#include "sim/network/events.h"
 
 namespace wt::harness::timeline {
 namespace {
@@ -56,11 +57,6 @@ void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   // Only its response shows whether a routine request is worth a line of its own.
   if (!waiting.request.routine) event.id = events_.add(event).id;
   if (waiting.request.one_way) return;
-  // Clients come and go even if nobody reads the timeline for a week.
-  if (waiting_.size() + positions_.size() >= next_sweep_at_) {
-    give_up_lost();
-    next_sweep_at_ = 2 * (waiting_.size() + positions_.size()) + 1000;
-  }
   waiting_.insert_or_assign({seen.connection, seen.correlation_id}, std::move(waiting));
 }
 
@@ -101,21 +97,28 @@ void RequestEvents::on_fault_hit(const events::FaultHit& event) {
   struck->is_struck = true;
 }
 
+// Clients come and go even if nobody reads the timeline for a week.
+void RequestEvents::on_connection_end(const events::ConnectionEnd& end) {
+  constexpr std::size_t kMostEnded = 1000;
+  if (ended_.size() == kMostEnded) give_up_lost();
+  ended_.insert(end.connection);
+}
+
 void RequestEvents::give_up_lost() {
-  std::erase_if(positions_, [this](const auto& one) { return !cluster_.streams().exists(one.first); });
-  for (auto at = waiting_.begin(); at != waiting_.end();) {
-    if (cluster_.streams().exists(at->first.first)) {
-      ++at;
-      continue;
-    }
-    Waiting waiting = std::move(at->second);
-    at = waiting_.erase(at);
-    if (waiting.request.routine && !in_full_) continue;  // Every consumer that closes has a Fetch under way.
-    waiting.event.result = "no response";
-    waiting.event.failed = !waiting.request.routine;
-    waiting.event.routine = waiting.request.routine;
-    complete(std::move(waiting.event));
+  for (const std::uint64_t connection : std::exchange(ended_, {})) {
+    positions_.erase(connection);
+    for (auto at = waiting_.lower_bound({connection, INT32_MIN});
+         at != waiting_.end() && at->first.first == connection; at = waiting_.erase(at))
+      give_up(std::move(at->second));
   }
+}
+
+void RequestEvents::give_up(Waiting waiting) {
+  if (waiting.request.routine && !in_full_) return;  // Every consumer that closes has a Fetch under way.
+  waiting.event.result = "no response";
+  waiting.event.failed = !waiting.request.routine;
+  waiting.event.routine = waiting.request.routine;
+  complete(std::move(waiting.event));
 }
 
 void RequestEvents::complete(TimelineEvent event) {

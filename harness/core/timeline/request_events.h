@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -27,6 +28,7 @@ class RequestEvents final : public Observer {
   void on_fault_hit(const events::FaultHit& event) override;
   // Completes the requests whose connection is gone, since they will get no response.
   void give_up_lost();
+  void on_connection_end(const events::ConnectionEnd& end) override;
 
  private:
   struct Waiting {
@@ -37,6 +39,7 @@ class RequestEvents final : public Observer {
   };
   using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
 
+  void give_up(Waiting waiting);
   void complete(TimelineEvent event);
   void count_routine(TimelineEvent event);
 
@@ -47,7 +50,7 @@ class RequestEvents final : public Observer {
   std::map<std::uint64_t, messaging::FetchPositions> positions_;  // by connection
   std::uint64_t last_number_ = 0;
   Instances instances_;
-  std::size_t next_sweep_at_ = 1000;  // With so many waiting, the lost ones are looked for.
+  std::set<std::uint64_t> ended_;  // the connections that give_up_lost() has yet to clear
   // The ids of the routine events since the event `routine_since_`, by their text.
   std::map<std::string, std::uint64_t> routine_;
   std::uint64_t routine_since_ = 0;
