@@ -147,7 +147,10 @@ def check_latest_records(page):
     page.click("#depth .row", "orders-0")
     page.click("#read")
     scenes.shows(page, "#records", "kept", "from offset 32 on", "pending")
-    assert "aborted" not in page.text("#records")
+    states = page.run("[...document.querySelectorAll('#records .record')].map(one => "
+                      "`${one.firstChild.innerText} ${one.querySelector(':scope > .pill')?.innerText ?? ''}`)")
+    assert states == ["0 ", *(f"{offset} aborted" for offset in range(21, 31)), "32 open"], states
+    scenes.shows(page, "#chosen", "entry format pulsar")
 
 
 if __name__ == "__main__":

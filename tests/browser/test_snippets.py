@@ -203,9 +203,9 @@ def run_cpp(folder, imports, codes):
     """Returns the commands of the program's own clusters."""
     configs = "".join(f'options.broker_configs["{key}"] = "{value}";' for key, value in SMALL_TOPICS.items())
     blocks = ["\n".join(["{", "wavetank::Options options;", CPP_OPTIONS[kind], configs,
-                         "wavetank::Cluster sim(options);",
-                         *(f'sim.execute(R"json({json.dumps(command)})json");' for command in SETUP[kind]), code,
-                         'std::printf("%s\\f", sim.timeline().c_str());', "}"]) for kind, code in codes.items()]
+                         "wavetank::Cluster tank(options);",
+                         *(f'tank.execute(R"json({json.dumps(command)})json");' for command in SETUP[kind]), code,
+                         'std::printf("%s\\f", tank.timeline().c_str());', "}"]) for kind, code in codes.items()]
     save(folder / "lines.cc", "#include <wavetank/cluster.h>", "#include <cstdio>", *imports,
          "int main() {", *blocks, "}")
     library = pathlib.Path(os.environ["WT_LIBRARY"])

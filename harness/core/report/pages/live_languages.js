@@ -59,17 +59,17 @@ function goMember({name, code, schema, required}) {
 const languages = {
   cpp: {
     label: 'C++',
-    tank: 'sim',
+    tank: 'tank',
     method: name => name,
     duration: ms => `std::chrono::${wholeTime(ms)[1]}s(${wholeTime(ms)[0]})`,
     list: items => `{${items.join(', ')}}`,
     // A nested struct is a std::optional, which takes no designated initializers.
     struct: (_, members) => `{${listOf(members, ({name, code, schema}) =>
       `.${name} = ${schema.$ref ? `wavetank::api::${resolved(schema).title}` : ''}${code}`)}}`,
-    typed: (command, request) => `wavetank::api::Client(sim).${command}(${request})`,
+    typed: (command, request) => `wavetank::api::Client(tank).${command}(${request})`,
     statement: (expression, variable) => `${variable ? `auto ${variable} = ` : ''}${expression};`,
     ruleId: variable => `${variable}.rule`,
-    memberId: (group, index) => `sim.group(${group}).members.at(${index}).member_id`,
+    memberId: (group, index) => `tank.group(${group}).members.at(${index}).member_id`,
     imports: [[/wavetank::api::/, '#include <wavetank/api.h>']],
   },
   python: {

@@ -98,6 +98,15 @@ function choose(key) {
   if (chosen) $('chosen').scrollIntoView({block: 'nearest'});
 }
 
+// The format can change, and the live view lacks it, so it is asked for with each new change of the timeline.
+async function showEntryFormat(topic) {
+  const look = `${chosen} ${state.change}`;
+  if ($('entry-format').asked === look) return;
+  $('entry-format').asked = look;
+  const details = await runCommand('get_topic', {topic}).catch(() => null);  // The topic may be gone.
+  if (details && chosen?.startsWith(`${topic}-`)) $('entry-format').textContent = `entry format ${details.properties.kafkaEntryFormat ?? 'pulsar'}`;
+}
+
 function showChosen() {
   const partition = partitions.find(one => one.key === chosen);
   $('chosen').hidden = !partition;
@@ -106,12 +115,14 @@ function showChosen() {
   if (place >= 0) $('partitions').setAttribute('aria-activedescendant', `p-${place}`);
   if (!partition) return;
   const {topic, number, leader, replicas, isr} = partition;
+  showEntryFormat(topic);
   const replicated = state.log_kind === 'replicated';
   const others = state.brokers.filter(({id, status}) => id !== leader && status === 'running' && isr.includes(id));
   const look = JSON.stringify([chosen, leader, isr, others.map(broker => broker.id)]);
   if ($('leader-actions').look === look) return;
   $('leader-actions').look = look;
   const where = {topic, partition: number};
+  if ($('chosen-name').textContent !== chosen) $('entry-format').textContent = '';
   $('chosen-name').textContent = chosen;
   $('leader-actions').replaceChildren(...[
     ...others.slice(0, 8).map(({id}) => button(`Move to ${id}`, '', () => act('move_leader', {...where, to: id}))),
@@ -126,7 +137,7 @@ function showChosen() {
 async function startOfLatest(fields, start, end) {
   const isEnough = async from => {
     const {records, more} = await runCommand('read_records', {...fields, from, decode: false});
-    return records.length === fields.limit || Boolean(more);
+    return records.every(({offset}) => offset < end) && (records.length === fields.limit || Boolean(more));
   };
   let low = Math.max(0, start, end - fields.limit);
   let high = low + 1;
@@ -138,22 +149,36 @@ async function startOfLatest(fields, start, end) {
   return low;
 }
 
+// Returns the latest records below `end`, whatever has become of their transactions.
+async function latestUncommitted(fields, start, end) {
+  const all = {...fields, uncommitted: true};
+  const {records} = await runCommand('read_records', {...all, from: await startOfLatest(all, start, end)});
+  return records.filter(({offset}) => offset < end);
+}
+
 async function showLatestRecords() {
   const {key, topic, number, log_start: start, lso, hw} = partitions.find(one => one.key === chosen);
   const fields = {topic, partition: number, limit: 10};
   const page = await act('read_records', {...fields, from: await startOfLatest(fields, start, lso)});
   if (!page) return;
-  const lines = page.records.filter(({offset}) => hw === lso || offset < lso).map(record => buildRecord(topic, record));
+  const committed = page.records.filter(({offset}) => hw === lso || offset < lso);
+  // Below the LSO, a record that only an uncommitted read returns is aborted.
+  const end = Math.min(lso, page.more && committed.length < fields.limit ? page.more[0].offset : lso);
+  const hasGaps = committed.length < end - (committed.length < fields.limit ? start : committed[0].offset);
+  const isLeftOut = ({offset}) => !committed.some(one => one.offset === offset) && !(page.more && offset < committed[0]?.offset);
+  const aborted = hasGaps ? (await latestUncommitted(fields, start, end)).filter(isLeftOut) : [];
+  const lines = [...committed, ...aborted].sort((a, b) => a.offset - b.offset)
+      .map(record => buildRecord(topic, record, aborted.includes(record) ? 'aborted' : undefined));
   if (hw > lso) {
-    const all = {...fields, uncommitted: true};
-    const held = await runCommand('read_records', {...all, from: await startOfLatest(all, lso, hw)});
-    lines.push(make('li.warn', {}, `An open transaction holds back everything from offset ${grouped(lso)} on. The latest of it, committed or not:`),
-               ...held.records.map(record => buildRecord(topic, record)));
+    const held = await latestUncommitted(fields, lso, hw);
+    if (held[0]?.offset > lso) held.unshift(...await latestUncommitted({...fields, limit: 1}, lso, lso + 1));
+    lines.push(make('li.warn', {}, `An open transaction holds back everything from offset ${grouped(lso)} on. Its first record, and the latest ones:`),
+               ...held.map(record => buildRecord(topic, record, record.offset === lso ? 'open' : 'behind the LSO')));
   }
   if (key !== chosen) return;
   $('records').partition = key;
   $('records').replaceChildren(...lines);
-  if (!lines.length) $('records').append(make('li.quiet', {}, hw > start ? 'no committed records' : 'no records'));
+  if (!lines.length) $('records').append(make('li.quiet', {}, 'no records'));
 }
 
 // Reading records is a command that a recording keeps, so it happens only on a click.

@@ -9,6 +9,11 @@
 const mostShownLetters = 2000;
 const mostShownBytes = 48;
 const mostShownHeaders = 20;
+const recordStates = {
+  aborted: 'Its transaction was aborted, so only read_uncommitted consumers get it.',
+  open: 'Its transaction is open, and keeps the LSO at this offset.',
+  'behind the LSO': 'It may belong to the open transaction. No read_committed consumer gets it before that ends.',
+};
 const jsonToken = /"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /**
@@ -91,8 +96,9 @@ function schemaButton(topic, {type, subject, version, id, message}) {
 /**
  * @param {string} topic
  * @param {StoredRecord} record
+ * @param {keyof typeof recordStates} [state] It is absent for a record that every consumer can read.
  */
-function buildRecord(topic, record) {
+function buildRecord(topic, record, state) {
   /** @type {(part: string, schema?: RecordSchema) => HTMLElement[]} */
   const line = (part, schema) => [make('dt', {}, part), make(`dd.${part}`, {}, contentElement(record, part),
       schema && schemaButton(topic, schema), record[`${part}_error`] && make('p.bad', {}, record[`${part}_error`]))];
@@ -103,5 +109,6 @@ function buildRecord(topic, record) {
   const hasKey = typeof (record.key ?? record.key_base64) === 'string';
   return make('li.record', {}, make('span.offset', {title: 'offset'}, grouped(record.offset)),
       make('dl', {}, ...(hasKey ? line('key', record.key_schema) : []), ...line('value', record.schema),
-          ...(headers.length ? [make('dt', {}, 'headers'), make('dd.headers', {}, ...headers)] : [])));
+          ...(headers.length ? [make('dt', {}, 'headers'), make('dd.headers', {}, ...headers)] : [])),
+      state && make(`span.pill.${state === 'aborted' ? 'bad' : 'warn'}`, {title: recordStates[state]}, state));
 }
