@@ -325,7 +325,7 @@ class CampaignCall {
     if (!campaign_.explain) return;
     (void)player_.play_once(script, true, [&](RunImpl& run, search::Played& played) {
       if (check_of(runner_.assess(script, played)) == failure.check)
-        return explain_run(run, campaign_.recording_folder, failure);
+        return explain_run(run, campaign_.recording_folder, player_.usual_recording(), failure);
       failure.timeline =
           "There is no timeline, because the run did not fail in the same way when it was played again. The "
           "program keeps state between runs, or uses a clock or random numbers of its own.\n";

@@ -107,16 +107,18 @@ std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t
 }
 
 std::string timeline_of_recording(const std::string& path, const std::vector<ProgramEvent>& events,
-                                  std::size_t fault_count) {
+                                  std::size_t fault_count, const std::string& usual_recording) {
   constexpr std::size_t kMostRulesOfProgram = 4;
   const auto journal = wt::harness::JournalReader::open_file(path);
+  wt::harness::ReportOptions options{.form = wt::harness::ReportOptions::Form::text, .folds_routine = true};
+  if (fault_count > 0) options.usual_run = [&usual_recording] { return usual_recording; };
   const wt::StatusOr<wt::harness::RunReport> report =
-      journal.ok() ? wt::harness::report_run(path, wt::harness::ReportOptions::Form::text) : journal.status();
+      journal.ok() ? wt::harness::report_run(path, options) : journal.status();
   if (!report.ok()) return "There is no timeline: " + std::string(wt::message_of(report.status())) + "\n";
   std::vector<std::string> lines = absl::StrSplit(report->text, '\n', absl::SkipEmpty());
   insert_events(events, journal->head().epoch_ns, lines);
   std::string text = report->diagnosis + "what happened, in seconds since the cluster began:\n" +
-                     abridged_timeline(lines, fault_count + kMostRulesOfProgram);
+                     abridged_timeline(lines, fault_count + kMostRulesOfProgram) + report->folded;
   if (!report->problem.empty()) absl::StrAppend(&text, "The timeline ends early: ", report->problem, "\n");
   return text;
 }
@@ -134,7 +136,14 @@ Recording run_recording() {
   return Recording::memory(kMaxRecording_bytes);
 }
 
-void explain_run(RunImpl& run, const std::string& folder, Failure& failure) {
+std::string whole_recording_of(RunImpl& run) {
+  wt::harness::RecordingSnapshot snapshot =
+      wt::harness::snapshot_of(detail::ClusterImpl::of(run.cluster()).session());
+  return snapshot.problem.empty() ? std::move(snapshot.bytes) : "";
+}
+
+void explain_run(RunImpl& run, const std::string& folder, const std::string& usual_recording,
+                 Failure& failure) {
   wt::harness::Session& session = detail::ClusterImpl::of(run.cluster()).session();
   const wt::StatusOr<std::string> path =
       wt::harness::save_recording(wt::harness::snapshot_of(session).bytes, "campaign", folder);
@@ -143,7 +152,7 @@ void explain_run(RunImpl& run, const std::string& folder, Failure& failure) {
     return;
   }
   failure.recording = *path;
-  failure.timeline = timeline_of_recording(*path, run.events(), failure.injected.size());
+  failure.timeline = timeline_of_recording(*path, run.events(), failure.injected.size(), usual_recording);
 }
 
 void delete_superseded_recording(const std::function<void(Run&)>& program, const Failure& failure) {

@@ -12,8 +12,12 @@ inline namespace v1 {
 namespace sim {
 
 // Saves the recording of a run that has been played with run_recording() in `folder`, and fills in the
-// failure's timeline and recording. If that is not possible, the timeline says why.
-void explain_run(RunImpl& run, const std::string& folder, Failure& failure);
+// failure's timeline and recording. If that is not possible, the timeline says why. The diagnosis leaves out
+// what also holds in `usual_recording`, which may be empty.
+void explain_run(RunImpl& run, const std::string& folder, const std::string& usual_recording,
+                 Failure& failure);
+// Returns nothing unless the whole run is recorded.
+std::string whole_recording_of(RunImpl& run);
 Recording run_recording();
 
 // Deletes the recording of this thread's previous call if `failure` is a simpler case of the same program. A

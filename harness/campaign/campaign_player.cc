@@ -77,12 +77,13 @@ search::Played CampaignPlayer::play_and_watch(const search::Script& script, bool
                                               std::vector<ProgramEvent>& events) {
   return play_once(script, is_recorded, [&](RunImpl& run, search::Played& played) {
     if (played.has_processes()) events = run.events();
+    if (script.trial.faults.empty() && !played.recording.empty()) usual_recording_ = played.recording;
     if (!run.assertion()) return;
     assertions_.emplace(played.failure, *run.assertion());
     if (!run.assertion()->is_printed) return;
     played.ends_search = true;
     for (const faults::Fault& fault : script.trial.faults) printed_.injected.push_back(published(fault));
-    if (campaign().explain) explain_run(run, campaign().recording_folder, printed_);
+    if (campaign().explain) explain_run(run, campaign().recording_folder, usual_recording_, printed_);
   });
 }
 

@@ -49,6 +49,8 @@ class CampaignPlayer final : public FunctionPlayer {
   const std::map<std::string, detail::Assertion>& assertions() const noexcept { return assertions_; }
   // A run whose assertion the framework has printed is not played again, so this has its timeline.
   const Failure& printed() const noexcept { return printed_; }
+  // That of the run without faults, or nothing if there was none.
+  const std::string& usual_recording() const noexcept { return usual_recording_; }
   static std::set<std::string>& names_ever_passed();
 
  private:
@@ -58,6 +60,7 @@ class CampaignPlayer final : public FunctionPlayer {
 
   std::map<std::string, detail::Assertion> assertions_;
   Failure printed_;
+  std::string usual_recording_;
   std::set<std::string> told_;
 };
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/campaign/campaign_assertions.h"
+#include "harness/campaign/campaign_explain.h"
 #include "harness/campaign/campaign_processes.h"
 #include "harness/campaign/coverage.h"
 #include "harness/campaign/run_judge.h"
@@ -209,6 +210,8 @@ void RunImpl::conclude() {
   played_.failure_text = what_;
   played_.remarks.trace = wt::fold64(cluster_.trace_hash(), played_.remarks.trace);
   played_.has_simulated_clients = !client_names_.empty();
+  // The judge ends what the program has left open, so the run without faults is kept as it is now.
+  if (judge_ != nullptr && script_.counts_passes) played_.recording = whole_recording_of(*this);
   if (has_history_) {
     (void)detail::ClusterImpl::of(cluster_)
         .session()

@@ -33,7 +33,8 @@ std::string log_path_of(const std::string& fault, const Settings& settings) {
   return settings.out + "/" + name + ".log";
 }
 
-void keep_finding(Finding& finding, const std::string& stem, const Settings& settings, Summary& summary) {
+void keep_finding(Finding& finding, const std::string& stem, const Settings& settings,
+                  const ReportOptions& page_options, Summary& summary) {
   const auto keep = [&](const char* suffix, const std::string& text) {
     const bool is_kept = write_into_folder(stem + suffix, text);
     if (!is_kept) summary.unwritten.push_back(stem + suffix);
@@ -53,7 +54,7 @@ void keep_finding(Finding& finding, const std::string& stem, const Settings& set
   page["differences"] = to_array(example.differences);
   page["writes"] = to_array(changed_writes(example));
   page["fault"] = printable(example.fault);
-  const StatusOr<RunReport> report = report_run(example.recording);
+  const StatusOr<RunReport> report = report_run(example.recording, page_options);
   if (report.ok()) finding.page = keep(".html", with_finding(report->text, json::serialize(page)));
   if (!report.ok()) summary.unwritten.push_back(stem + ".html");
 }
@@ -85,14 +86,15 @@ void write_run_files(const Job& job, const Played& played, const Baseline* basel
     outcome.log = stem + ".json";
 }
 
-void keep_files(Summary& summary, const Settings& settings) {
+void keep_files(Summary& summary, const Settings& settings, const std::string& usual_recording) {
+  const ReportOptions page_options{.usual_run = [&usual_recording] { return usual_recording; }};
   std::map<VerdictKind, int> numbers;
   for (Finding& finding : summary.findings) {
     const VerdictKind kind = finding.example.verdict.kind;
     std::string stem = settings.out + "/" + oracle::verdict_name(kind);
     if (summary.shards > 1) absl::StrAppend(&stem, "-shard", summary.shard);
     if (const int number = ++numbers[kind]; number > 1) absl::StrAppend(&stem, "-", number);
-    keep_finding(finding, stem, settings, summary);
+    keep_finding(finding, stem, settings, page_options, summary);
   }
   for (const Outcome& outcome : summary.outcomes) {
     const auto is_example = [&outcome](const Finding& one) { return one.example.fault == outcome.fault; };

@@ -9,7 +9,8 @@ namespace wt::harness::search {
 // the log and the page.
 void write_run_files(const Job& job, const Played& played, const Baseline* baseline, const Settings& settings,
                      const std::string& stem, Outcome& outcome);
-// Makes the files of each finding in the folder of the settings.
-void keep_files(Summary& summary, const Settings& settings);
+// Makes the files of each finding in the folder of the settings. A page's diagnosis leaves out what also
+// holds in `usual_recording`, which may be empty.
+void keep_files(Summary& summary, const Settings& settings, const std::string& usual_recording);
 
 }  // namespace wt::harness::search

@@ -260,7 +260,7 @@ bool run_search(const Plan& plan, Runner& runner, const Settings& settings, Sear
   if (settings.known)
     settings.known->apply_to(state.summary,
                              settings.only.empty() && settings.without.empty() && settings.shards == 1);
-  if (!settings.out.empty()) keep_files(state.summary, settings);
+  if (!settings.out.empty()) keep_files(state.summary, settings, state.usual_recording);
   return is_finished;
 }
 

@@ -12,6 +12,7 @@ struct SearchState {
   std::size_t last_run = 0;  // The numbers for WAVETANK_RUN go on from here.
   std::size_t most_jobs = SIZE_MAX;
   bool compares_nothing = false;  // The doubts say why.
+  std::string usual_recording;    // The bytes of a run without faults, if findings get files.
 };
 
 // One way to perform runs.

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/core/diagnosis/trouble.h"
 #include "harness/core/text/text.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/summary.h"
@@ -61,8 +62,8 @@ std::string headline(const std::string& label, const Verdict& verdict) {
     return labelled_lines(label, verdict.sentence);
   std::string line = labelled(label, verdict.sentence);
   if (line.size() <= kReportColumns + 1) return line;
-  return absl::StrJoin(wrapped_lines(line.substr(0, line.size() - 1), kReportColumns - 4, 4), "\n    ") +
-         "\n";
+  line = diagnosis::shortened_in_middle(line.substr(0, line.size() - 1), 4 * (kReportColumns - 4));
+  return absl::StrJoin(wrapped_lines(line, kReportColumns - 4, SIZE_MAX), "\n    ") + "\n";
 }
 
 std::size_t line_count(const std::string& text) {
@@ -225,16 +226,16 @@ std::string folded_remarks(const Summary& summary) {
 
 // A harmless note must not stand for another, so each test and line has its own.
 std::string note_lines(const std::vector<const Outcome*>& runs, const Summary& summary) {
-  constexpr std::size_t kMaxSentence_bytes = 200;
+  constexpr std::size_t kMaxSentence_bytes = 400;
   std::map<std::pair<std::string, std::string>, std::vector<const Outcome*>> by_place;
   for (const Outcome* one : runs) by_place[{one->verdict.test, one->place}].push_back(one);
   std::string text;
   for (const auto& [place, all] : by_place) {
     const Outcome& first = *all.front();
     const std::string fault = name_within_test(first.fault, place.first);
-    text += indented(
-        absl::StrCat(shortened(first.verdict.sentence, place.first.size() + kMaxSentence_bytes), " [", fault,
-                     all.size() > 1 ? absl::StrCat(", and ", all.size() - 1, " more") : "", "]"));
+    text += indented(absl::StrCat(
+        diagnosis::shortened_in_middle(first.verdict.sentence, place.first.size() + kMaxSentence_bytes), " [",
+        fault, all.size() > 1 ? absl::StrCat(", and ", all.size() - 1, " more") : "", "]"));
   }
   return text + indented("Repeat:   " + only_option(*by_place.begin()->second.front(), summary));
 }
@@ -351,7 +352,9 @@ std::string introduction_text(const Summary& summary, bool all_limits) {
 
 std::string finding_evidence(const Finding& finding, const Summary& summary) {
   const Outcome& example = finding.example;
-  std::string facts = "Caused by " + counted(std::ssize(finding.faults), "fault") + ". ";
+  std::string facts = finding.faults.size() == 1
+                          ? "One fault causes it. "
+                          : absl::StrCat("Each of ", finding.faults.size(), " faults causes it. ");
   facts += finding.repeats == 0 ? "No repeat was tried."
                                 : absl::StrCat("It recurred in ", finding.recurrences, " of ",
                                                counted(finding.repeats, "repeat"), ".");

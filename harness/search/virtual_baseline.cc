@@ -226,6 +226,7 @@ class BaselineMaker {
     baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
                                    oracle::TimeKind::simulated));
     baseline.usual_output = std::move(first.output);
+    baseline.state.usual_recording = std::move(first.recording);
     const std::optional<SearchError> error = describe(baseline, first);
     return error ? std::optional(lasting.explained(*error)) : std::nullopt;
   }

@@ -41,7 +41,7 @@ def fenced_producer(tank):
 def stalled_group(tank):
     tank.write("parcels", "a", "b", "c")
     tank.advance(36)
-    return r"The group shipping has made no progress in parcels-0 for \d+ s: it is at offset 9 of 12\."
+    return r"The group shipping has made no progress in parcels-0 for \d+ s: it is at offset 9, and the HW is 12\."
 
 
 def blocked_subscription(tank):

@@ -13,7 +13,7 @@ def ask():
         link.send(bytes([METADATA]))
         try: return link.recv(9999) != b""
         except OSError: return False
-def control(name, **fields):
+def control(name, /, **fields):
     address, body = os.environ["WAVETANK_CONTROL"][7:], json.dumps(fields)
     with socket.create_connection(address.split(":")) as link:
         link.send(f"POST /v1/commands/{name} HTTP/1.1\\r\\nHost: {address}\\r\\n"

@@ -38,6 +38,29 @@ class Command(Search):
         self.outside(*self.repeat_line("#3"), code=1)
         self.inside(self.script(f"control('add_rule', **{finding['rules'][0]}); ask(); ask(); assert ask()"), code=1)
 
+    def test_hang_names_only_what_the_fault_has_caused_and_its_recording_is_whole(self):
+        command = self.script("""
+            for group in 'monitor', 'service':
+                control('create_topic', name=group)
+                control('write_records', topic=group, records=[{'value': 'a'}])
+                control('add_client', name=group, kafka_consumer={'group': group, 'topics': [group]})
+                control('poll', client=group, count=1)
+                control('commit', client=group)
+            control('write_records', topic='monitor', records=[{'value': 'b'}])
+            control('any_faults')
+            if not ask():
+                control('write_records', topic='service', records=[{'value': 'b'}])
+                while True: time.sleep(10)""")
+        [finding] = self.search(command, f"--only={LOST} #1", code=6)["findings"]
+        diagnosis = " ".join(finding["timeline"])
+        self.assertIn("The group service has made no progress", diagnosis)
+        self.assertNotIn("monitor", diagnosis)
+        self.assertIn("One fault causes it.", self.said)
+        self.outside(PROGRAM, "report", finding["recording"])
+        self.outside(PROGRAM, "replay", finding["recording"])
+        self.assertIn("The group monitor has made no progress",
+                      self.outside(PROGRAM, "inspect", "--story", finding["recording"]).stderr)
+
     def test_pass_says_what_it_covers_and_leaves_no_file(self):
         self.search(self.script("assert ask() or ask() or ask(); open('state', 'x')"), code=0)
         self.assertRegex(self.said, "(?s)1 of 1 test searched.*3 faults fired in 2 runs.*Nothing killed.*explore")

@@ -9,7 +9,7 @@ namespace wt::harness::diagnosis {
 namespace {
 
 std::string commit_text(const CommitRequest& commit, TimeNs epoch_ns) {
-  const std::string client = commit.client.empty() ? "a client" : "the client " + commit.client;
+  const std::string client = commit.client.empty() ? "a client" : "the " + client_noun(commit.client);
   return absl::StrCat(client, commit.is_foreign ? " reset the group to offset " : " committed offset ",
                       commit.offset, " at ", moment_text(commit.time_ns, epoch_ns));
 }
@@ -66,7 +66,8 @@ bool CommitHistory::is_one_too_low() const {
   return stored_->names_last_record && (stored_->is_by_hand || at_last_record_ > 1);
 }
 
-std::optional<Lapse> CommitHistory::repeat_at(std::int64_t offset, TimeNs epoch_ns) const {
+std::optional<Lapse> CommitHistory::repeat_at(std::int64_t offset, const std::string& cut_off,
+                                              TimeNs epoch_ns) const {
   if (!stored_ || stored_->offset != offset) return std::nullopt;
   const std::string commit = commit_text(*stored_, epoch_ns);
   if (offset < highest_) {
@@ -74,6 +75,7 @@ std::optional<Lapse> CommitHistory::repeat_at(std::int64_t offset, TimeNs epoch_
                  absl::StrCat(commit, ", after the group had committed offset ", highest_), stored_->time_ns};
   }
   if (!is_one_too_low()) return std::nullopt;
+  if (!cut_off.empty()) return Lapse{offset, offset + 1, "commit", cut_off, stored_->time_ns};
   return Lapse{offset, offset + 1, "commit",
                commit +
                    ", after it had received that record. If it had processed it too, the commit is one too "

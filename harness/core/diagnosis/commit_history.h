@@ -37,7 +37,8 @@ class CommitHistory {
   const std::optional<CommitRequest>& latest() const noexcept { return stored_; }
 
   // These judge a consumer that resumes at the stored offset, after the group has received all before `end`.
-  std::optional<Lapse> repeat_at(std::int64_t offset, TimeNs epoch_ns) const;
+  // `cut_off` is a clause about a later commit that has had no effect, or empty.
+  std::optional<Lapse> repeat_at(std::int64_t offset, const std::string& cut_off, TimeNs epoch_ns) const;
   std::optional<Lapse> skip_at(std::int64_t offset, std::int64_t end, TimeNs epoch_ns) const;
 
  private:

@@ -256,7 +256,8 @@ void DefectTraces::examine(const Patience& patience, Findings& found) const {
     return has_lasted(since_ns) && now_ns - since_ns >= patience.held_ns;
   };
   for (const auto& [names, trouble] : sentences_) {
-    if (trouble.kind != Trouble::Kind::subscription || is_due(trouble.time_ns)) found.add(trouble);
+    if (trouble.kind != Trouble::Kind::subscription || is_due(trouble.time_ns))
+      found.add(names.second, trouble);
   }
   // The sentence about a waiting member has the same evidence.
   for (const auto& [names, call] : lookups_) {
@@ -265,24 +266,25 @@ void DefectTraces::examine(const Patience& patience, Findings& found) const {
         history_.groups.contains(names.first) ||
         (fetched != fetched_ns_.end() && fetched->second >= call.time_ns))
       continue;
-    found.add(trouble_of(
-        Trouble::Kind::silent,
-        absl::StrCat(client_text(call.client), " ", outcome_of(call), " for the offsets of the group ",
-                     names.first, ", and has neither asked again nor fetched"),
-        client_defect::kNeverFetches, call.time_ns));
+    found.add(names.first, trouble_of(Trouble::Kind::silent,
+                                      absl::StrCat(client_text(call.client), " ", outcome_of(call),
+                                                   " for the offsets of the group ", names.first,
+                                                   ", and has neither asked again nor fetched"),
+                                      client_defect::kNeverFetches, call.time_ns));
   }
   // While the group has no coordinator, the client rightly waits for one.
   for (const auto& [id, call] : transactions_) {
     if (history_.broker_down_ns == 0 || !is_due(std::max(call.time_ns, history_.broker_down_ns)) ||
         !has_coordinator(cluster_, call.group))
       continue;
-    found.add(trouble_of(
-        Trouble::Kind::lso,
-        absl::StrCat(client_text(call.client), " has not finished adding the offsets of the group ",
-                     call.group, " to the transaction ", id, " since ",
-                     moment_text(call.time_ns, cluster_.kernel().epoch()), ", and a broker went down at ",
-                     moment_text(history_.broker_down_ns, cluster_.kernel().epoch())),
-        client_defect::kSendOffsetsHangs, call.time_ns));
+    found.add(id, trouble_of(Trouble::Kind::lso,
+                             absl::StrCat(client_text(call.client),
+                                          " has not finished adding the offsets of the group ", call.group,
+                                          " to the transaction ", id, " since ",
+                                          moment_text(call.time_ns, cluster_.kernel().epoch()),
+                                          ", and a broker went down at ",
+                                          moment_text(history_.broker_down_ns, cluster_.kernel().epoch())),
+                             client_defect::kSendOffsetsHangs, call.time_ns));
   }
 }
 

@@ -22,7 +22,10 @@ class Diagnosis {
   explicit Diagnosis(cluster::Cluster& cluster);
 
   // Returns what is wrong now, and what has gone wrong since the last forget(), in no order.
-  std::vector<Trouble> examine(const Patience& patience);
+  // The conditions in `usual` are left out.
+  std::vector<Trouble> examine(const Patience& patience, const Conditions& usual = {});
+  // Adds all that would be a trouble if it lasted, or if somebody waited for it to end.
+  void collect_conditions(Conditions& conditions);
   void forget();
   // A wait for the state that this query returns has timed out, so that state is explained too.
   void note_failed_wait(const cluster::json::object& query);
@@ -44,7 +47,8 @@ class Diagnosis {
   Resends resends_{cluster_, history_, writes_};
   RestoredTails restored_tails_{writes_};
   ForgottenBatches forgotten_batches_{writes_};
-  GroupFlows group_flows_{cluster_, history_};
+  CutOffCommits cut_offs_{cluster_};
+  GroupFlows group_flows_{cluster_, history_, cut_offs_};
   SubscriptionFlows subscription_flows_{cluster_, history_};
   Readers readers_{cluster_, history_, group_flows_, defects_};
   Subscribers subscribers_{cluster_, history_, subscription_flows_};

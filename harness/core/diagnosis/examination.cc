@@ -4,32 +4,34 @@
 #include <optional>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/diagnosis.h"
 #include "harness/core/diagnosis/log_facts.h"
+#include "harness/core/diagnosis/lso_holders.h"
 #include "harness/core/diagnosis/membership.h"
 #include "harness/core/text/text.h"
 #include "sim/cluster/member_connections.h"
 #include "sim/cluster/replication.h"
-#include "sim/cluster/transactions.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/classic/classic_group.h"
 #include "sim/kafka/server/outcomes.h"
-#include "sim/kafka/transactions/coordinator.h"
+#include "sim/kernel/refusals.h"
 #include "sim/pulsar/topics/topics.h"
 
 namespace wt::harness::diagnosis {
 
 class Diagnosis::Examination {
  public:
-  Examination(Diagnosis& parts, const Patience& patience)
+  Examination(Diagnosis& parts, const Patience& patience, Findings found)
       : cluster_(parts.cluster_),
         history_(parts.history_),
         parts_(parts),
         patience_(patience),
         image_(cluster_.image()),
         now_ns_(cluster_.kernel().now()),
-        earlier_(std::exchange(history_.standstills, {})) {}
+        earlier_(std::exchange(history_.standstills, {})),
+        found_(std::move(found)) {}
 
   std::vector<Trouble> run() {
     if (image_ == nullptr) return {};
@@ -69,17 +71,23 @@ class Diagnosis::Examination {
       const broker::replicated::Loss& loss = oracle.loss_at(number);
       const std::string careless = parts_.retries_.writer_without_acks(loss);
       if (loss.acknowledged == 0 && loss.committed_end == loss.begin && careless.empty()) continue;
-      found_.add({Trouble::Kind::lost,
+      found_.add(std::to_string(loss.end - loss.begin),
+                 {Trouble::Kind::lost,
                   loss_text(loss) + "." + (careless.empty() ? "" : " " + careless + " writes with acks=0."),
                   {absl::StrCat(loss.topic, "-", loss.partition)}});
     }
   }
 
   void add_mishaps() {
-    std::multimap<TimeNs, const Trouble*, std::greater<>> by_time;
-    for (const auto& [subject, mishap] : history_.mishaps) by_time.emplace(mishap.time_ns, &mishap.trouble);
-    for (const auto& [time_ns, trouble] : by_time)
-      found_.add({trouble->kind, trouble->text, trouble->partitions, time_ns, trouble->error});
+    std::multimap<TimeNs, std::pair<std::string, const Trouble*>, std::greater<>> by_time;
+    for (const auto& [subject, mishap] : history_.mishaps)
+      by_time.emplace(
+          mishap.time_ns,
+          std::pair(absl::StrCat(subject, "\n", mishap.cause, "\n", mishap.records), &mishap.trouble));
+    for (const auto& [time_ns, one] : by_time) {
+      const auto& [subject, trouble] = one;
+      found_.add(subject, {trouble->kind, trouble->text, trouble->partitions, time_ns, trouble->error});
+    }
   }
 
   // --- partitions ---
@@ -135,10 +143,11 @@ class Diagnosis::Examination {
     });
   }
 
-  std::string condition_of(std::int32_t id) const {
+  std::string condition_of(const controller::PartitionState& state, std::int32_t id) const {
     const cluster::BrokerStatus status =
         cluster_.has_broker(id) ? cluster_.status(id) : cluster::BrokerStatus::down;
-    const char* condition = image_->is_active(id) ? "not in sync" : "fenced by the controller";
+    const char* condition = std::ranges::count(state.isr, id) > 0 ? "in sync" : "not in sync";
+    if (!image_->is_active(id)) condition = "fenced by the controller";
     if (status != cluster::BrokerStatus::running)
       condition = status == cluster::BrokerStatus::down ? "down" : "paused";
     return absl::StrCat("broker ", id, " is ", condition);
@@ -167,7 +176,7 @@ class Diagnosis::Examination {
         std::string text = absl::StrCat(name, duration.empty() ? " has" : " has had", " no leader", duration);
         const char* separator = ": ";
         for (const std::int32_t id : state.replicas)
-          absl::StrAppend(&text, std::exchange(separator, ", "), condition_of(id));
+          absl::StrAppend(&text, std::exchange(separator, ", "), condition_of(state, id));
         return text + "." + lone_replica_text(state);
       });
       return;
@@ -180,63 +189,20 @@ class Diagnosis::Examination {
     found_.affect(Trouble::Kind::leader, std::to_string(state.leader), name, [&] {
       return absl::StrCat(name, " has no working leader: ",
                           runs ? absl::StrCat("broker ", state.leader, " has not opened its log")
-                               : condition_of(state.leader),
+                               : condition_of(state, state.leader),
                           ".", runs ? "" : lone_replica_text(state));
     });
   }
 
   // --- transactions ---
 
-  struct Holder {
-    std::string words;
-    std::optional<TimeNs> began_ns{};
-  };
-
-  std::map<std::int64_t, Holder> kafka_holders() const {
-    std::map<std::int64_t, Holder> by_producer;
-    for (const std::int32_t id : cluster_.broker_ids()) {
-      kafka::KafkaService* const service = cluster_.kafka_service(id);
-      if (service == nullptr) continue;
-      for (const auto& [number, shard] : service->transactions().shards()) {
-        if (!shard->log().ready()) continue;
-        shard->for_each([&by_producer](const std::string& name, const kafka::TransactionEntry& entry) {
-          const bool is_decided = kafka::is_preparing(entry.now.state);
-          if (!is_decided && entry.now.state != kafka::TransactionState::ongoing) return;
-          by_producer[entry.now.producer.id] = {
-              absl::StrCat("the transaction ", name,
-                           is_decided ? ", which has ended but lacks its marker" : ""),
-              from_ms(entry.now.start_ms)};
-        });
-      }
-    }
-    return by_producer;
-  }
-
-  Holder holder_of(const broker::TransactionOwner& owner,
-                   const std::map<std::int64_t, Holder>& of_kafka) const {
-    if (owner.kind == broker::TransactionKind::kafka) {
-      const auto known = of_kafka.find(static_cast<std::int64_t>(owner.id));
-      if (known != of_kafka.end()) return known->second;
-      return {absl::StrCat("a transaction of producer ", owner.id, " that no running coordinator has open")};
-    }
-    const std::string id = pulsar::TxnId{owner.id_high, owner.id}.text();
-    Holder holder{"the Pulsar transaction " + id};
-    if (const auto view = cluster::find_transaction(cluster_, id); view && view->left_ms)
-      holder.began_ns = now_ns_ - from_ms(view->timeout_ms - *view->left_ms);
-    return holder;
-  }
-
   void examine_transactions() {
     if (held_.empty()) return;
-    const std::map<std::int64_t, Holder> of_kafka = kafka_holders();
+    const LsoHolders holders(cluster_);
     for (const broker::Partition* const log : held_) {
       const std::int64_t lso = log->decided_offset();
       const std::string name = log->identity().name();
-      const auto& open = log->transactions().open();
-      const auto oldest = std::ranges::min_element(open, {}, [](const auto& one) { return one.second; });
-      const Holder holder = oldest != open.end() && oldest->second <= lso
-                                ? holder_of(oldest->first, of_kafka)
-                                : Holder{"a transaction whose marker is not yet replicated"};
+      const LsoHolder holder = holders.holder_of(*log);
       const auto first = cached_entry(*log, lso, false);
       const TimeNs known_ns =
           first ? from_ms(first->header.append_time_ms) : holder.began_ns.value_or(now_ns_);
@@ -246,14 +212,18 @@ class Diagnosis::Examination {
           Trouble::Kind::lso, holder.words, name,
           [&] {
             const std::string duration = lasting(since_ns);
-            return absl::StrCat(name, duration.empty() ? " is" : " has been", " held at offset ", lso,
-                                duration, " by ", holder.words, ".");
+            return absl::StrCat("The LSO of ", name, duration.empty() ? " is" : " has been",
+                                " held at offset ", lso, duration, " by ", holder.words, ".", holder.overdue);
           },
           since_ns);
     }
   }
 
   // --- groups ---
+
+  bool is_awaited_group(const std::string& id) const {
+    return !patience_.spares_finished || history_.awaited_groups.contains(id);
+  }
 
   void examine_groups() {
     for (const std::int32_t id : cluster_.broker_ids()) {
@@ -274,13 +244,12 @@ class Diagnosis::Examination {
       if (!has_records_ || now_ns_ - newcomer.since_ns < patience_.start_ns ||
           history_.groups.contains(group) || cluster::shard_with_group(cluster_, group) != nullptr)
         continue;
-      found_.add(
-          {Trouble::Kind::silent,
-           absl::StrCat(client_text(newcomer.client), " has looked for the coordinator of the group ", group,
-                        " but has not joined it, as when the application stops polling too early or "
-                        "subscribes to no existing topic."),
-           {},
-           newcomer.since_ns});
+      found_.add(group,
+                 {Trouble::Kind::silent,
+                  absl::StrCat(client_text(newcomer.client), " has looked for the coordinator of the group ",
+                               group, " but has not joined it."),
+                  {},
+                  newcomer.since_ns});
     }
   }
 
@@ -291,23 +260,24 @@ class Diagnosis::Examination {
         remembered(history_.groups, group.id()).left_ns != 0)
       return;
     if (now_ns_ - unchanged_since("join " + group.id(), 0, now_ns_) < patience_.held_ns) return;
-    found_.add(
-        {Trouble::Kind::silent, absl::StrCat("A consumer has begun to join the group ", group.id(),
-                                             " and has not gone on, so the application must keep polling.")});
+    found_.add("join " + group.id(),
+               {Trouble::Kind::silent,
+                absl::StrCat("A consumer has begun to join the group ", group.id(),
+                             ": it has been given a member id, and has not joined with it.")});
   }
 
   void examine_group(const kafka::Group& group, const kafka::OffsetStore::Topics* commits) {
     TroubleHistory::Group& past = remembered(history_.groups, group.id());
     const std::string state(group.state_name());
     const bool is_empty = state == "Empty" || state == "Dead";
-    const bool is_awaited = history_.awaited_groups.contains(group.id());
+    const bool is_awaited = is_awaited_group(group.id());
     if (is_empty) examine_first_join(group);
     if (past.departures_ns.size() == TroubleHistory::Group::kDepartures &&
         now_ns_ - past.departures_ns.front() <= TroubleHistory::Group::kWindow_ns) {
-      found_.add({Trouble::Kind::group,
-                  absl::StrCat("The group ", group.id(), " does not settle: it has lost a member ",
-                               past.departures_ns.size(), " times in the last ",
-                               rough_duration(now_ns_ - past.departures_ns.front()),
+      found_.add("departures " + group.id(),
+                 {Trouble::Kind::group,
+                  absl::StrCat("The group ", group.id(), " has lost a member ", past.departures_ns.size(),
+                               " times in the last ", rough_duration(now_ns_ - past.departures_ns.front()),
                                ", by a timeout or because the same client left and joined again."),
                   {},
                   past.departures_ns.front()});
@@ -319,6 +289,7 @@ class Diagnosis::Examination {
       const std::optional<Membership> membership = Membership::of(cluster_, group.id());
       const Membership::Member* const awaited = membership ? membership->awaited() : nullptr;
       found_.add(
+          "rebalance " + group.id(),
           {Trouble::Kind::group,
            absl::StrCat(
                "The group ", group.id(), " has not settled", lasting(past.rebalance_ns),
@@ -374,7 +345,7 @@ class Diagnosis::Examination {
   void examine_position(const cluster::GroupView& group, const broker::Partition& log,
                         const Position& position, TimeNs assigned_ns) {
     std::int64_t from = std::max(position.offset, log.log_start_offset());
-    const bool is_awaited = history_.awaited_groups.contains(group.group);
+    const bool is_awaited = is_awaited_group(group.group);
     if (const std::string_view left = is_awaited ? harmless_lag(log, position.offset) : ""; !left.empty()) {
       found_.affect(Trouble::Kind::group, "marker " + group.group, log.identity().name(), [&] {
         return absl::StrCat("The group ", group.group, " has a lag of ",
@@ -384,10 +355,16 @@ class Diagnosis::Examination {
       return;
     }
     if (from >= log.last_stable_offset()) return;
+    const CutOffCommits::CutOff* const cut_off =
+        parts_.cut_offs_.beyond(group.group, subject_key(log.identity().topic, log.identity().index), from);
     // A consumer need not commit at all.
-    if (!is_awaited && group.offsets.empty() && !group.members.empty() &&
-        parts_.readers_.has_fetched_all(group.group, log))
-      return;
+    const bool has_got_all = !is_awaited && group.offsets.empty() && !group.members.empty() &&
+                             parts_.readers_.has_fetched_all(group.group, log);
+    const bool has_fault = cut_off != nullptr && cut_off->is_by_fault;
+    if (has_got_all && !has_fault) return;
+    // Only the fault tells since when a share group stands still.
+    const bool is_known_by_fault = has_got_all || (has_fault && !is_awaited && group.kind == "share");
+    const TimeNs committed_ns = is_known_by_fault && !has_got_all ? cut_off->time_ns : position.committed_ns;
     // Without a commit the group may have begun at the end of the log. Earlier records therefore count only
     // if it has committed nothing anywhere.
     if (position.offset < 0) {
@@ -402,22 +379,38 @@ class Diagnosis::Examination {
     if (has_left && !is_awaited && *unread_ns > past.left_ns) return;
     const std::string name = log.identity().name();
     const TimeNs known_ns =
-        std::clamp(std::max(position.committed_ns, *unread_ns), cluster_.kernel().epoch(), now_ns_);
+        std::clamp(std::max(committed_ns, *unread_ns), cluster_.kernel().epoch(), now_ns_);
     // Some clients commit the same offset again and again.
     const TimeNs since_ns = unchanged_since(absl::StrCat("group ", name, " ", group.group), from, known_ns);
     if (!is_awaited && now_ns_ - since_ns < patience_.progress_ns) return;
-    found_.affect(Trouble::Kind::group, group.group, name, [&] {
+    const std::string extent =
+        absl::StrCat(log.high_watermark() - from, cut_off == nullptr ? "" : " cut off");
+    // A scenario's client may repeat the commit, so a trouble that consists of nothing else is advice.
+    const std::string subject = is_known_by_fault ? "commit " + group.group : group.group;
+    found_.affect({Trouble::Kind::group, subject, is_known_by_fault ? kAdvice : "", name, extent}, [&] {
       return absl::StrCat(
           "The group ", group.group, " has made no progress in ", name, lasting(since_ns), ": it ",
           group.members.empty() ? "has no members and " : "",
-          position.offset < 0 ? "has committed nothing"
-                              : absl::StrCat("is at offset ", position.offset, " of ", log.high_watermark()),
-          has_left && !is_awaited
-              ? ". Its last member left at " + moment_text(past.left_ns, cluster_.kernel().epoch()) +
-                    " but is still connected, so it has either unsubscribed or exceeded max.poll.interval.ms."
-              : "." + gone_holder_text(group.group, log, since_ns),
-          parts_.defects_.hanging_commit(group.group));
+          position.offset < 0 ? "has no committed offset" : absl::StrCat("is at offset ", position.offset),
+          ", and the HW is ", log.high_watermark(), ".", failed_commit_text(group.group, cut_off),
+          has_left && !is_awaited ? departure_text(past.left_ns)
+                                  : gone_holder_text(group.group, log, since_ns));
     });
+  }
+
+  std::string failed_commit_text(const std::string& group, const CutOffCommits::CutOff* cut_off) const {
+    std::string hanging = parts_.defects_.hanging_commit(group);
+    // Both would name the same error.
+    if (cut_off == nullptr || (!cut_off->is_by_fault && !hanging.empty())) return hanging;
+    std::string sentence = cut_off->clause;
+    sentence.front() = absl::ascii_toupper(static_cast<unsigned char>(sentence.front()));
+    return absl::StrCat(" ", sentence, ".", hanging);
+  }
+
+  std::string departure_text(TimeNs left_ns) const {
+    return absl::StrCat(
+        " Its last member left at ", moment_text(left_ns, cluster_.kernel().epoch()),
+        " but is still connected, as a client is that unsubscribes or exceeds max.poll.interval.ms.");
   }
 
   TimeNs last_heard(const Membership::Member& member) const {
@@ -450,16 +443,26 @@ class Diagnosis::Examination {
 
   // --- subscriptions ---
 
-  std::string cause_of_backlog(const broker::Partition& log, const pulsar::Subscription& subscription) const {
-    std::string dropped = parts_.subscription_flows_.dropped_command_text(
-        log, subscription.name(), subscription.shared_cursor()->acks().mark());
-    if (!dropped.empty()) return dropped;
+  // Describes what holds at the first unacknowledged entry. Whether a consumer is at fault cannot be seen
+  // here.
+  std::string state_of_backlog(const broker::Partition& log, const pulsar::Subscription& subscription) const {
     const auto& consumers = subscription.consumers();
     if (consumers.empty())
       return "it has no consumer" + parts_.subscribers_.last_consumer_text(log, subscription);
-    return std::ranges::all_of(consumers, [](const auto& one) { return one->permits <= 0; })
-               ? "its consumers ask for no more messages"
-               : "its consumers acknowledge nothing";
+    const pulsar::Cursor& cursor = *subscription.shared_cursor();
+    const std::int64_t mark = cursor.acks().mark();
+    if (cursor.pending().of_entry(mark) != nullptr || cursor.pending().cumulative())
+      return absl::StrCat("entry ", mark, " has an acknowledgement in a transaction that has not ended");
+    const auto cannot_be_served = [active = subscription.active()](const auto& one) {
+      return one->permits <= 0 || (active && *active != one->candidate.key);
+    };
+    return absl::StrCat("the first unacknowledged entry is ", mark,
+                        parts_.subscription_flows_.has_delivered(log, subscription.name(), mark)
+                            ? ", which has been delivered"
+                            : "",
+                        std::ranges::all_of(consumers, cannot_be_served)
+                            ? ", and the broker has no permits to deliver more"
+                            : "");
   }
 
   void examine_subscription(const broker::Partition& log, pulsar::Subscription& subscription) {
@@ -467,8 +470,8 @@ class Diagnosis::Examination {
     // A reader need not acknowledge anything.
     if (backlog <= 0 || !subscription.cursor().is_durable()) return;
     const auto& consumers = subscription.consumers();
-    const bool is_awaited =
-        history_.awaited_subscriptions.contains({log.identity().topic, subscription.name()});
+    const bool is_awaited = !patience_.spares_finished || history_.awaited_subscriptions.contains(
+                                                              {log.identity().topic, subscription.name()});
     if (consumers.empty() && !is_awaited && !parts_.subscribers_.is_abandoned(log, subscription)) return;
     const bool is_blocked =
         !consumers.empty() &&
@@ -482,15 +485,20 @@ class Diagnosis::Examination {
     // The first unacknowledged message may be one that is not due yet.
     if (subscription.delayed() > 0) since_ns = std::max(since_ns, subscription.last().sent_ns);
     if (!is_awaited && now_ns_ - since_ns < (is_blocked ? patience_.held_ns : patience_.progress_ns)) return;
-    found_.affect(
-        Trouble::Kind::subscription, absl::StrCat(log.identity().topic, " ", subscription.name()), name, [&] {
-          const std::string subject = absl::StrCat("The subscription ", subscription.name(), " to ", name);
-          if (is_blocked)
-            return absl::StrCat(subject, " is blocked: its consumers have reached their limit with ",
-                                counted(subscription.held_messages(), "unacknowledged message"), ".");
-          return absl::StrCat(subject, " has made no progress", lasting(since_ns), " with a backlog of ",
-                              backlog, ": ", cause_of_backlog(log, subscription), ".");
-        });
+    const std::string cut_off = parts_.subscription_flows_.cut_off_text(log, subscription.name(),
+                                                                        subscription.cursor().acks().mark());
+    const Condition condition{Trouble::Kind::subscription,
+                              absl::StrCat(log.identity().topic, " ", subscription.name()), "", name,
+                              absl::StrCat(backlog, cut_off.empty() ? "" : " cut off")};
+    found_.affect(condition, [&] {
+      const std::string subject = absl::StrCat("The subscription ", subscription.name(), " to ", name);
+      if (is_blocked)
+        return absl::StrCat(subject, " is blocked: its consumers have reached their limit with ",
+                            counted(subscription.held_messages(), "unacknowledged message"),
+                            cut_off.empty() ? "" : ", after ", cut_off, ".");
+      return absl::StrCat(subject, " has made no progress", lasting(since_ns), " with a backlog of ", backlog,
+                          ": ", cut_off.empty() ? state_of_backlog(log, subscription) : cut_off, ".");
+    });
   }
 
   cluster::Cluster& cluster_;
@@ -505,8 +513,12 @@ class Diagnosis::Examination {
   Findings found_;
 };
 
-std::vector<Trouble> Diagnosis::examine(const Patience& patience) {
-  return Examination(*this, patience).run();
+std::vector<Trouble> Diagnosis::examine(const Patience& patience, const Conditions& usual) {
+  return Examination(*this, patience, Findings(&usual, nullptr)).run();
+}
+
+void Diagnosis::collect_conditions(Conditions& conditions) {
+  Examination(*this, {.spares_finished = false}, Findings(nullptr, &conditions)).run();
 }
 
 }  // namespace wt::harness::diagnosis

@@ -30,11 +30,22 @@ bool commits_leader_epochs(cluster::Cluster& cluster, const kafka::ConnectionSta
 
 }  // namespace
 
-GroupFlows::GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history)
-    : cluster_(cluster), history_(history), notes_(offsets_text), aborted_(cluster, notes_) {}
+GroupFlows::GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history,
+                       const CutOffCommits& cut_offs)
+    : cluster_(cluster),
+      history_(history),
+      cut_offs_(cut_offs),
+      notes_(offsets_text),
+      aborted_(cluster, notes_) {}
 
 std::string GroupFlows::at(TimeNs time_ns) const {
   return " at " + moment_text(time_ns, cluster_.kernel().epoch());
+}
+
+std::string GroupFlows::cut_off_text(const FetchedPart& read, std::int64_t committed) const {
+  const auto* const cut_off =
+      cut_offs_.beyond(read.group, subject_key(read.topic, read.partition), committed);
+  return cut_off == nullptr ? "" : cut_off->clause;
 }
 
 GroupFlows::Flow& GroupFlows::flow_of(const FetchedPart& read) {
@@ -248,9 +259,12 @@ std::optional<Lapse> GroupFlows::start_without_commit(Flow& flow, const FetchedP
   const auto asked =
       asked_for_end_ns_.find({subject_key(read.topic, read.partition), hash_text(read.client)});
   if (flow.end < 0 || asked == asked_for_end_ns_.end() || asked->second < lookup_ns) return std::nullopt;
+  const std::string cut_off = cut_off_text(read, -1);
   return Lapse{flow.end, read.offset, "reset",
-               absl::StrCat("it had come to offset ", flow.end,
-                            " without a commit, and began again at the end (latest)", at(asked->second)),
+               absl::StrCat(cut_off.empty()
+                                ? absl::StrCat("it had come to offset ", flow.end, " without a commit, and")
+                                : cut_off + ", and it",
+                            " began again at the end (latest)", at(asked->second)),
                asked->second};
 }
 
@@ -266,7 +280,8 @@ std::optional<Lapse> GroupFlows::resume_at_commit(Flow& flow, const FetchedPart&
   if (std::optional<Lapse> skip = flow.commits.skip_at(read.offset, end, epoch_ns); skip && !is_own)
     return skip;
   if (read.offset > flow.end) return std::nullopt;
-  if (std::optional<Lapse> repeat = flow.commits.repeat_at(read.offset, epoch_ns)) {
+  if (std::optional<Lapse> repeat =
+          flow.commits.repeat_at(read.offset, cut_off_text(read, read.offset), epoch_ns)) {
     repeat->from = std::max(repeat->from, flow.first);
     repeat->end = std::min(repeat->end, flow.end);
     flow.repeat = std::move(repeat);
@@ -286,7 +301,7 @@ void GroupFlows::resume_at_own_position(Flow& flow, const FetchedPart& read) con
   if (stored == nullptr || std::min(stored->offset, flow.end) <= read.offset) return;
   flow.repeat =
       Lapse{read.offset, std::min(stored->offset, flow.end), "position",
-            absl::StrCat("the client ", read.client, " got the partition back", at(assigned->second),
+            absl::StrCat("the ", client_noun(read.client), " got the partition back", at(assigned->second),
                          " and went on at its own former position, although the group had committed offset ",
                          stored->offset, " meanwhile"),
             assigned->second};

@@ -12,6 +12,7 @@
 
 #include "harness/core/diagnosis/aborted_reads.h"
 #include "harness/core/diagnosis/commit_history.h"
+#include "harness/core/diagnosis/cut_offs.h"
 #include "harness/core/diagnosis/flow_notes.h"
 #include "harness/core/diagnosis/log_facts.h"
 #include "harness/core/diagnosis/trouble_history.h"
@@ -40,7 +41,7 @@ class GroupFlows final : public Observer {
   // Says how far the readers with that client id have come whose group is not known.
   using UnnamedEnd = absl::FunctionRef<std::int64_t(const std::string&)>;
 
-  GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history);
+  GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history, const CutOffCommits& cut_offs);
 
   void add_read(const FetchedPart& read, UnnamedEnd unnamed_end);
   // The Fetch got OFFSET_OUT_OF_RANGE. Returns the first offset at which it can have missed a record.
@@ -104,10 +105,12 @@ class GroupFlows final : public Observer {
   std::optional<Lapse> judge_position(Flow& flow, const FetchedPart& read, const broker::Partition& log,
                                       UnnamedEnd unnamed_end) const;
   void add_commits(const kafka::RequestContext& request, const messaging::Commit& commit);
+  std::string cut_off_text(const FetchedPart& read, std::int64_t committed) const;
   std::string at(TimeNs time_ns) const;
 
   cluster::Cluster& cluster_;
   const TroubleHistory& history_;
+  const CutOffCommits& cut_offs_;
   FlowNotes notes_;
   AbortedReads aborted_;
   std::map<Key, Flow> flows_;

@@ -215,11 +215,13 @@ void HistoryKeeper::on_stale_producer(const events::StaleProducer& stale) {
   const std::string error(kafka::error_name(stale.error));
   remembered(history_.fenced_clients, {client, error}) = true;
   history_.mishaps.erase("fenced " + id);
-  mishap_of("transaction " + id).trouble = {
+  TroubleHistory::Mishap& mishap = mishap_of("transaction " + id);
+  mishap.cause = fence->cause;
+  mishap.trouble = {
       .kind = Trouble::Kind::fenced,
       .text = absl::StrCat("The producer ", id, " was fenced", at(fence->time_ns), " ", fence->cause,
-                           ". Its client ", client.empty() ? "(no name)" : client, " got ", error, " for ",
-                           stale.request.request.api->name, at(now()), "."),
+                           ". Its ", client_noun(client.empty() ? "(no name)" : client), " got ", error,
+                           " for ", stale.request.request.api->name, at(now()), "."),
       .error = "PRODUCER_FENCED"};
 }
 

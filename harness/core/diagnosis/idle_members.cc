@@ -72,8 +72,8 @@ std::string IdleMembers::cause_of(const Group& group, const Idle& idle) const {
                               : "";
   const controller::ImagePtr image = cluster_.image();
   const auto exists = [&image](const std::string& topic) { return image->topic(topic) != nullptr; };
-  if (group.has_partitions || std::ranges::any_of(idle.topics, exists)) return "";
-  return "no member has one, as when the subscription matches no topic";
+  if (group.has_partitions || (idle.topics && std::ranges::any_of(*idle.topics, exists))) return "";
+  return idle.topics ? "no member has one, and its subscription matches no topic" : "no member has one";
 }
 
 void IdleMembers::examine(const Patience& patience, Findings& found) const {
@@ -91,7 +91,7 @@ void IdleMembers::examine(const Patience& patience, Findings& found) const {
       if (idle.left_ns != kNever_ns)
         trouble.text += " It left the group at " + moment_text(idle.left_ns, cluster_.kernel().epoch()) + ".";
       if (!idle.held.empty()) trouble.partitions.push_back(idle.held);
-      found.add(std::move(trouble));
+      found.add(id, std::move(trouble));
       break;
     }
   }

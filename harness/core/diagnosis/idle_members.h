@@ -33,8 +33,8 @@ class IdleMembers {
     std::string client;
     TimeNs since_ns = 0;
     TimeNs left_ns = kNever_ns;
-    std::set<std::string> topics{};
-    std::string held{};  // A partition of those topics that another member has.
+    std::optional<std::set<std::string>> topics{};  // They are unknown without a Membership.
+    std::string held{};                             // A partition of those topics that another member has.
     std::string holder{};
   };
   struct Group {

@@ -151,12 +151,12 @@ void examine_similar_topics(cluster::Cluster& cluster, const Audience& audience,
     const auto similar = std::ranges::find_if(
         unread, [topic](const std::string& one) { return are_similar_topics(topic->name, one); });
     if (similar == unread.end()) continue;
-    found.add({Trouble::Kind::silent,
-               absl::StrCat(waiter.who, " waits on the empty topic ", name, ", while the similar topic ",
-                            *similar, " has records."),
-               {},
-               waiter.since_ns,
-               kAdvice});
+    found.add(name, {Trouble::Kind::silent,
+                     absl::StrCat(waiter.who, " waits on the empty topic ", name,
+                                  ", while the similar topic ", *similar, " has records."),
+                     {},
+                     waiter.since_ns,
+                     kAdvice});
   }
 }
 

@@ -208,7 +208,7 @@ void Readers::add_outside(const FetchedPart& read, const Reader& reader) {
   std::string text;
   if (offset > log->log_end_offset()) {
     text = absl::StrCat(who, " asked for offset ", offset, " of ", name,
-                        " and got OFFSET_OUT_OF_RANGE: the log ended at ", log->log_end_offset(), ".");
+                        " and got OFFSET_OUT_OF_RANGE: the LEO was ", log->log_end_offset(), ".");
   } else if (from < log->log_start_offset() && (reader.next >= 0 || !reader.name.group.empty())) {
     text = absl::StrCat(
         who, " has missed ", offsets_text(from, log->log_start_offset() - from), " of ", name,

@@ -34,9 +34,10 @@ void Refusals::on_group_change(const events::GroupChange& change) {
   // A timeout is followed by the member's removal.
   std::string& cause = remembered(absences_, std::string(change.member));
   if (cause.empty())
-    cause = absl::StrCat(has_left ? "it left at " : "it timed out at ",
-                         moment_text(cluster_.kernel().now(), cluster_.kernel().epoch()),
-                         has_left ? ", as a client does when it closes or exceeds max.poll.interval.ms" : "");
+    cause = absl::StrCat(
+        has_left ? "it left at " : "it timed out at ",
+        moment_text(cluster_.kernel().now(), cluster_.kernel().epoch()),
+        has_left ? ", as a client does when it closes, unsubscribes or exceeds max.poll.interval.ms" : "");
   const std::string copy = cause;
   if (const auto member = connections_.extract(std::string(change.member)))
     remembered(absences_, member.mapped()) = copy;
@@ -156,14 +157,15 @@ void Refusals::examine(const Patience& patience, Findings& found) const {
   });
   for (const Streak* const streak : named) {
     if (history_.fenced_clients.contains({streak->client, streak->error})) continue;
+    const std::string call =
+        absl::StrCat(streak->client, "\n", streak->operation, "\n", streak->subject, "\n", streak->error);
     if (streak->partition < 0) {
-      found.add({Trouble::Kind::refused, sentence(*streak), {}, streak->first_ns, streak->error});
+      found.add(call, {Trouble::Kind::refused, sentence(*streak), {}, streak->first_ns, streak->error});
       continue;
     }
     found.affect(
-        Trouble::Kind::refused,
-        absl::StrCat(streak->client, "\n", streak->operation, "\n", streak->subject, "\n", streak->error),
-        streak->place(), [&] { return sentence(*streak); }, streak->first_ns, streak->error);
+        Trouble::Kind::refused, call, streak->place(), [&] { return sentence(*streak); }, streak->first_ns,
+        streak->error);
   }
 }
 

@@ -16,8 +16,7 @@ namespace {
 std::string resent_text(const std::string& producer, const std::string& partition,
                         const std::string& places) {
   return absl::StrCat("The Pulsar producer ", producer, " has stored a duplicate in ", partition, ", ",
-                      places,
-                      ": it sent the message again after it got no receipt, and deduplication is off.");
+                      places, ": it sent the message again, and deduplication is off.");
 }
 
 }  // namespace

@@ -214,7 +214,7 @@ void Retries::note_duplicate(const Send& first, std::int64_t other_offset, bool 
   if (!is_exact)
     cause = "it sent the same record with another timestamp after a batch was stored but not acknowledged";
   if (first.response == Response::sent)
-    cause = "it sent a batch again with the same timestamp, as when the response is lost on its way";
+    cause = "it sent a batch again with the same timestamp after the broker had responded";
   std::string text =
       absl::StrCat(client_text(first.client), " has stored a duplicate in ", leader.identity().name(),
                    ", at the offsets ", low, " and ", high, ": ", cause, ", and enable.idempotence is off.");

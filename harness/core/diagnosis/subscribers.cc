@@ -34,17 +34,13 @@ std::string blocked_keys(const pulsar::Subscription& subscription, const pulsar:
   return "";
 }
 
-// Says which other consumer gets the messages.
+// Says which other consumer gets the messages. The standby of a Failover subscription is meant to get none.
 std::string rival_of(const broker::Partition& log, const pulsar::Subscription& subscription,
                      const pulsar::Consumer& consumer) {
   using pulsar::SubscriptionType;
   for (const auto& other : subscription.consumers()) {
     if (other.get() == &consumer) continue;
     const std::string& name = other->candidate.name;
-    if (subscription.type() == SubscriptionType::failover && subscription.active() == other->candidate.key &&
-        other->received.messages > 0)
-      return absl::StrCat("the subscription is Failover, and its active consumer is ",
-                          name.empty() ? "unnamed" : name);
     if (subscription.type() == SubscriptionType::key_shared && other->last.sent_ns >= consumer.since_ns)
       return absl::StrCat("the subscription is Key_Shared, and all keys so far belong to other consumers",
                           name.empty() ? "" : ", such as ", name, whole_batches(log, *other));
@@ -302,15 +298,15 @@ void Subscribers::examine_listings(const Patience& patience, Findings& found) co
                           key.second, " matched no topic of the namespace ", name_space, ".");
     } else if (key.second.empty() && listing.topics > 0 && std::ranges::none_of(subscriptions_, is_inside)) {
       text = absl::StrCat("A client listed the ", counted(listing.topics, "topic"), " of the namespace ",
-                          name_space, " at ", when,
-                          " and has subscribed to none, as a consumer does whose pattern matches none.");
+                          name_space, " at ", when, " and has subscribed to none of them.");
     }
     // A watcher tells the client of topics that come later, so it need not ask again.
     const auto is_later = [&is_inside, since_ns = listing.since_ns](const auto& one) {
       return is_inside(one) && one.second.began_ns >= since_ns;
     };
     if (!text.empty() && std::ranges::none_of(subscriptions_, is_later))
-      found.add({Trouble::Kind::silent, std::move(text), {}, listing.since_ns});
+      found.add(name_space + "\n" + key.second,
+                {Trouble::Kind::silent, std::move(text), {}, listing.since_ns});
   }
 }
 
@@ -321,6 +317,7 @@ void Subscribers::examine_drops(const Patience& patience, Findings& found) const
     const TimeNs began_ns = first->second.began_ns;
     if (began_ns < drops.last_ns || cluster_.kernel().now() - began_ns < patience.held_ns) continue;
     found.add(
+        topic,
         {Trouble::Kind::silent,
          absl::StrCat(
              "The subscription ", first->first.second, " has received nothing since it began at ",

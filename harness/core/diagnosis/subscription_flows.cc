@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "harness/core/diagnosis/cut_offs.h"
 #include "harness/core/diagnosis/log_facts.h"
 #include "sim/kernel/refusals.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/subscriptions/subscription.h"
-#include "sim/pulsar/wire/command_types.h"
+#include "sim/pulsar/wire/frame.h"
 
 namespace wt::harness::diagnosis {
 namespace {
@@ -19,6 +20,13 @@ std::string subscription_text(const std::string& name) {
 bool shares_messages(const pulsar::Subscription& subscription) {
   return subscription.type() == pulsar::SubscriptionType::shared ||
          subscription.type() == pulsar::SubscriptionType::key_shared;
+}
+
+// Returns null for a command without which a subscription goes on.
+const char* command_text(pulsar::CommandType type) {
+  if (type == pulsar::CommandType::ack) return "an acknowledgement";
+  if (type == pulsar::CommandType::flow) return "a request for more messages";
+  return type == pulsar::CommandType::redeliver_unacknowledged_messages ? "a request to redeliver" : nullptr;
 }
 
 }  // namespace
@@ -38,6 +46,12 @@ SubscriptionFlows::Flow& SubscriptionFlows::flow_of(const broker::Partition& log
     flow.topic_id = log.identity().topic_id;
   }
   return flow;
+}
+
+const SubscriptionFlows::Flow* SubscriptionFlows::find_flow(const broker::Partition& log,
+                                                            const std::string& name) const {
+  const auto flow = flows_.find(key_of(log, name));
+  return flow != flows_.end() && flow->second.topic_id == log.identity().topic_id ? &flow->second : nullptr;
 }
 
 void SubscriptionFlows::add_start(const broker::Partition& log, const std::string& name, std::int64_t start) {
@@ -93,6 +107,7 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
     flow.repeat.reset();
     flow.redeliveries.clear();
     flow.acknowledged.clear();
+    flow.cut_offs.clear();
     flow.leader_epoch = -1;
   }
   switch (move.cause) {
@@ -164,31 +179,57 @@ void SubscriptionFlows::find_lost_acknowledgement(Flow& flow, std::int64_t ordin
                       absl::StrCat("its broker went down", at(flow.owner_died_ns),
                                    " with an acknowledgement that it had not stored"),
                       flow.owner_died_ns};
+  flow.cut_offs[pulsar::CommandType::ack] = {flow.repeat->cause, flow.repeat->end};
   flow.acknowledged.erase(range);
 }
 
 void SubscriptionFlows::on_fault_hit(const events::FaultHit& event) {
   const FaultSite& site = event.site;
-  if (!event.fault.is(FaultAction::drop_request) || site.point->protocol != FaultProtocol::pulsar) return;
-  const bool is_ack = site.api_key == static_cast<std::int32_t>(pulsar::CommandType::ack);
-  if (!is_ack &&
-      site.api_key != static_cast<std::int32_t>(pulsar::CommandType::redeliver_unacknowledged_messages))
-    return;
-  const auto flow = flows_.find({subject_key(site.topic, site.partition), hash_text(site.group)});
-  if (flow == flows_.end()) return;
-  flow->second.dropped_command = Lapse{
-      .end = flow->second.end,
-      .cause = absl::StrCat("a fault rule dropped ", is_ack ? "an acknowledgement" : "a request to redeliver",
-                            at(cluster_.kernel().now()),
-                            ", and a broker redelivers by itself only after a consumer has disconnected")};
+  if (site.point->protocol != FaultProtocol::pulsar || site.api_key < 0) return;
+  const auto type = static_cast<pulsar::CommandType>(site.api_key);
+  const char* const command = command_text(type);
+  const broker::Partition* const log =
+      command == nullptr ? nullptr : leader_log(cluster_, site.topic, site.partition);
+  std::optional<Strike> strike = log == nullptr ? std::nullopt : strike_on(event, command, cluster_.kernel());
+  if (!strike) return;
+  const std::string name(site.group);
+  Flow& flow = flow_of(*log, name);
+  // A command that may still be handled must not hide one that never will.
+  if (!strike->is_final && flow.cut_offs.contains(type)) return;
+  flow.cut_offs[type] = {std::move(strike->clause), flow.end};
+  postponed_.erase({site.connection, type});
+  if (!strike->is_final) remembered(postponed_, {site.connection, type}) = key_of(*log, name);
 }
 
-std::string SubscriptionFlows::dropped_command_text(const broker::Partition& log, const std::string& name,
-                                                    std::int64_t mark) const {
-  const auto flow = flows_.find(key_of(log, name));
-  if (flow == flows_.end() || flow->second.topic_id != log.identity().topic_id) return "";
-  const std::optional<Lapse>& dropped = flow->second.dropped_command;
-  return dropped && mark < dropped->end ? dropped->cause : "";
+void SubscriptionFlows::on_pulsar_request(const events::PulsarRequest& event) {
+  if (postponed_.empty()) return;
+  const auto type = static_cast<pulsar::CommandType>(event.frame.type);
+  const auto handled = postponed_.extract({event.connection, type});
+  const auto flow = handled.empty() ? flows_.end() : flows_.find(handled.mapped());
+  if (flow != flows_.end()) flow->second.cut_offs.erase(type);
+}
+
+std::string SubscriptionFlows::cut_off_text(const broker::Partition& log, const std::string& name,
+                                            std::int64_t mark) const {
+  const Flow* const flow = find_flow(log, name);
+  if (flow == nullptr) return "";
+  for (const auto& [type, cut_off] : flow->cut_offs) {
+    const bool is_needed = type == pulsar::CommandType::flow ? mark >= flow->end : mark < cut_off.end;
+    // A consumer that has acknowledged a redelivered entry has had its second chance.
+    if (!is_needed || mark > cut_off.mark_at_redelivery.value_or(mark)) continue;
+    if (type == pulsar::CommandType::flow) return cut_off.clause;
+    return cut_off.clause +
+           (cut_off.mark_at_redelivery
+                ? ", and the redelivery has not been acknowledged"
+                : ", and a broker redelivers by itself only after a consumer has disconnected");
+  }
+  return "";
+}
+
+bool SubscriptionFlows::has_delivered(const broker::Partition& log, const std::string& name,
+                                      std::int64_t ordinal) const {
+  const Flow* const flow = find_flow(log, name);
+  return flow != nullptr && flow->first <= ordinal && ordinal < flow->end;
 }
 
 void SubscriptionFlows::on_dispatch(const events::Dispatch& event) {
@@ -201,9 +242,13 @@ void SubscriptionFlows::on_dispatch(const events::Dispatch& event) {
     broker::Broker* const owner = cluster_.broker(leader.identity().broker);
     flow.owner = owner == nullptr ? 0 : owner->process().id();
   }
+  if (!flow.cut_offs.empty()) flow.cut_offs.erase(pulsar::CommandType::flow);
   if (ordinal < flow.end) {
-    flow.dropped_command.reset();
+    flow.cut_offs.erase(pulsar::CommandType::redeliver_unacknowledged_messages);
     find_lost_acknowledgement(flow, ordinal);
+    if (const auto ack = flow.cut_offs.find(pulsar::CommandType::ack);
+        ack != flow.cut_offs.end() && !ack->second.mark_at_redelivery)
+      ack->second.mark_at_redelivery = subscription.shared_cursor()->acks().mark();
   }
   if (flow.repeat) {
     notes_.add_repeat(subscription_text(subscription.name()), leader.identity().name(), flow.repeat, ordinal,
@@ -251,11 +296,9 @@ void SubscriptionFlows::count_redelivery(Flow& flow, const broker::Partition& lo
 }
 
 std::string SubscriptionFlows::expiry_text(const broker::Partition& log, const std::string& name) const {
-  const auto flow = flows_.find(key_of(log, name));
-  if (flow == flows_.end() || flow->second.topic_id != log.identity().topic_id ||
-      !flow->second.expired_entries)
-    return "";
-  const Lapse& expired = *flow->second.expired_entries;
+  const Flow* const flow = find_flow(log, name);
+  if (flow == nullptr || !flow->expired_entries) return "";
+  const Lapse& expired = *flow->expired_entries;
   return absl::StrCat(entries_text(expired.from, expired.end - expired.from), " of ", log.identity().name(),
                       " ", expired.cause);
 }
@@ -286,6 +329,7 @@ void SubscriptionFlows::on_intervention(const Intervention& intervention) {
 void SubscriptionFlows::forget() {
   notes_.forget();
   flows_.clear();
+  postponed_.clear();
 }
 
 }  // namespace wt::harness::diagnosis

@@ -14,6 +14,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/faults/events.h"
 #include "sim/pulsar/events.h"
+#include "sim/pulsar/wire/command_types.h"
 
 namespace wt::pulsar {
 class Cursor;
@@ -30,9 +31,9 @@ class SubscriptionFlows final : public Observer {
   void add_start(const broker::Partition& log, const std::string& name, std::int64_t start);
   // A consumer has closed or lost its connection. `partition` is a subject_key().
   void add_departure(std::uint64_t partition, const std::string& name);
-  // Returns a clause if a fault has dropped a command while the entry `mark` was unacknowledged, or nothing.
-  std::string dropped_command_text(const broker::Partition& log, const std::string& name,
-                                   std::int64_t mark) const;
+  // Returns a clause if a fault has cut off a command that the entry `mark` may have needed, or nothing.
+  std::string cut_off_text(const broker::Partition& log, const std::string& name, std::int64_t mark) const;
+  bool has_delivered(const broker::Partition& log, const std::string& name, std::int64_t ordinal) const;
   // Messages may expire unread in a subscription that nobody uses, so these two are for one with a consumer.
   // The first returns a clause about the entries that have expired, or nothing, and the second notes them.
   std::string expiry_text(const broker::Partition& log, const std::string& name) const;
@@ -44,6 +45,7 @@ class SubscriptionFlows final : public Observer {
   void on_dispatch(const events::Dispatch& event) override;
   void on_process_change(const events::ProcessChange& change) override;
   void on_fault_hit(const events::FaultHit& event) override;
+  void on_pulsar_request(const events::PulsarRequest& event) override;
   void on_intervention(const Intervention& intervention) override;
 
  private:
@@ -55,6 +57,13 @@ class SubscriptionFlows final : public Observer {
     int restarts = 0;  // So often the count has begun again with the topic, and
     int falls = 0;     // so often it has become lower.
   };
+  // An ACK, a FLOW or a request to redeliver that has had no effect.
+  struct CutOff {
+    std::string clause;
+    std::int64_t end = 0;  // The entries before it had been delivered.
+    // The first unacknowledged entry when one of these was delivered again.
+    std::optional<std::int64_t> mark_at_redelivery{};
+  };
   struct Flow {
     Uuid topic_id;
     std::int64_t first = -1;
@@ -65,7 +74,7 @@ class SubscriptionFlows final : public Observer {
     std::optional<Lapse> expired_entries;
     std::optional<Lapse> own_expiry;  // Its range is empty, and lies at the first unacknowledged entry.
     std::map<std::int64_t, Redelivery> redeliveries;
-    std::optional<Lapse> dropped_command;  // Its range has the entries that had been delivered.
+    std::map<pulsar::CommandType, CutOff> cut_offs;  // the latest of each command
     std::weak_ptr<const pulsar::Cursor> cursor;
     ProcessId owner = 0;
     TimeNs owner_died_ns = 0;
@@ -75,6 +84,7 @@ class SubscriptionFlows final : public Observer {
 
   static Key key_of(const broker::Partition& log, const std::string& name);
   Flow& flow_of(const broker::Partition& log, const std::string& name);
+  const Flow* find_flow(const broker::Partition& log, const std::string& name) const;
   void find_lost_acknowledgement(Flow& flow, std::int64_t ordinal) const;
   void count_redelivery(Flow& flow, const broker::Partition& log, const std::string& name,
                         std::int64_t ordinal, std::uint32_t count);
@@ -84,6 +94,8 @@ class SubscriptionFlows final : public Observer {
   const TroubleHistory& history_;
   FlowNotes notes_{entries_text};
   std::map<Key, Flow> flows_;
+  // The commands that a rule has struck but that may still be handled, by connection and type.
+  std::map<std::pair<std::uint64_t, pulsar::CommandType>, Key> postponed_;
   bool is_resetting_ = false;
 };
 

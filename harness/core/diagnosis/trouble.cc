@@ -36,12 +36,31 @@ const char* plural_of(Trouble::Kind kind) {
   return kTroubleNames.at(static_cast<std::size_t>(kind)).second;
 }
 
+bool Findings::admits(const Condition& condition) {
+  if (usual_ != nullptr && usual_->contains(condition)) return false;
+  if (seen_ != nullptr) seen_->insert(condition);
+  return true;
+}
+
+void Findings::add(const std::string& subject, Trouble trouble) {
+  const std::string partition = trouble.partitions.empty() ? "" : trouble.partitions.front();
+  if (admits({trouble.kind, subject, trouble.error, partition, ""})) troubles_.push_back(std::move(trouble));
+}
+
 Trouble& Findings::affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
                           absl::FunctionRef<std::string()> sentence, TimeNs time_ns,
                           const std::string& error) {
+  return affect({kind, cause, error, partition, ""}, sentence, time_ns);
+}
+
+Trouble& Findings::affect(const Condition& condition, absl::FunctionRef<std::string()> sentence,
+                          TimeNs time_ns) {
+  if (!admits(condition)) return left_out_;
+  const std::string& partition = condition.partition;
   const auto rank = [](std::string_view name) { return std::pair(name.starts_with("__"), name); };
-  const auto [place, is_new] = causes_.emplace(std::pair(kind, cause), troubles_.size());
-  if (is_new) troubles_.push_back({kind, "", {}, time_ns, error});
+  const auto [place, is_new] =
+      causes_.emplace(std::pair(condition.kind, condition.subject), troubles_.size());
+  if (is_new) troubles_.push_back({condition.kind, "", {}, time_ns, condition.error});
   Trouble& trouble = troubles_[place->second];
   trouble.partitions.push_back(partition);
   if (rank(trouble.partitions.front()) < rank(partition)) return trouble;
@@ -71,8 +90,8 @@ std::vector<Trouble> abridged_troubles(std::vector<Trouble> all) {
     const auto end = std::find_if(next, all.end(), [kind](const Trouble& one) { return one.kind != kind; });
     const bool fits = static_cast<std::size_t>(end - next) <= kMostSentencesOfKind;
     for (const auto named = fits ? end : next + (kMostSentencesOfKind - 1); next != named; ++next)
-      out.push_back({kind, shortened(printable(next->text), kMostSentence_bytes), std::move(next->partitions),
-                     next->time_ns});
+      out.push_back({kind, shortened_in_middle(printable(next->text), kMostSentence_bytes),
+                     std::move(next->partitions), next->time_ns});
     if (fits) continue;
     const std::string text = absl::StrCat("There are ", end - next, " more ", plural_of(kind), ".");
     std::set<std::string> partitions;
@@ -87,8 +106,19 @@ std::string moment_text(TimeNs time_ns, TimeNs start_ns) {
   return absl::StrCat(tenths / 10, ".", tenths % 10, " s");
 }
 
+std::string client_noun(std::string_view name) {
+  return (name.starts_with("client ") ? "" : "client ") + std::string(name);
+}
+
 std::string client_text(std::string_view name) {
-  return name.empty() ? "A client" : "The client " + std::string(name);
+  return name.empty() ? "A client" : "The " + client_noun(name);
+}
+
+std::string shortened_in_middle(const std::string& text, std::size_t most_bytes) {
+  if (text.size() <= most_bytes) return text;
+  std::size_t rest = text.size() - most_bytes / 2;
+  while (rest < text.size() && (static_cast<unsigned char>(text[rest]) & 0xC0U) == 0x80U) ++rest;
+  return shortened(text, most_bytes / 2) + " " + text.substr(rest);
 }
 
 std::string successor_text(std::string_view name) {

@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -39,19 +41,40 @@ struct Trouble {
   bool is_flow = false;  // It was found by following the records, and no response or state shows it.
 };
 
+// What a trouble of one partition has in common with the same trouble in another run of the program.
+struct Condition {
+  Trouble::Kind kind = Trouble::Kind::lost;
+  std::string subject;
+  std::string error;
+  std::string partition;
+  std::string extent;  // such as a group's lag
+  auto operator<=>(const Condition&) const = default;
+};
+using Conditions = std::set<Condition>;
+
 // Collects troubles, and gives the partitions that have one cause one sentence.
 class Findings {
  public:
-  void add(Trouble trouble) { troubles_.push_back(std::move(trouble)); }
+  // It leaves out the conditions in `usual`, and adds all others to `seen`. Both may be null.
+  Findings(const Conditions* usual, Conditions* seen) : usual_(usual), seen_(seen) {}
+
+  // `subject` tells the trouble from others of its kind, and has no time in it.
+  void add(const std::string& subject, Trouble trouble);
   // The sentence describes a user's partition if it can, and of those the first by name. The result is valid
   // until the next trouble is added.
   Trouble& affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
                   absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0,
                   const std::string& error = "");
+  Trouble& affect(const Condition& condition, absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0);
   // Returns the troubles in the order in which they were found.
   std::vector<Trouble> take();
 
  private:
+  bool admits(const Condition& condition);
+
+  const Conditions* usual_;
+  Conditions* seen_;
+  Trouble left_out_;
   std::vector<Trouble> troubles_;
   std::map<std::pair<Trouble::Kind, std::string>, std::size_t> causes_;  // places in `troubles_`
 };
@@ -62,6 +85,7 @@ struct Patience {
   DurationNs rebalance_ns = 0;  // one rebalance
   DurationNs progress_ns = 0;   // a record that is neither committed nor acknowledged
   DurationNs start_ns = 0;      // a new member that has yet to join or to fetch
+  bool spares_finished = true;  // A group or subscription whose consumers have left in order has no trouble.
 };
 // Kafka Streams commits every 30 s, and a new group waits 3 s for further members.
 inline constexpr Patience kWhileRunning{5 * kSecond_ns, 10 * kSecond_ns, 35 * kSecond_ns, 35 * kSecond_ns};
@@ -73,10 +97,14 @@ inline constexpr Patience kAtTheEnd{0, 4 * kSecond_ns, 6 * kSecond_ns, 0};
 std::string rough_duration(DurationNs duration_ns);
 // "12.4 s", for a time in a run that began at `start_ns`.
 std::string moment_text(TimeNs time_ns, TimeNs start_ns);
+// "client shop", but "client 1" for a simulated client that has this name.
+std::string client_noun(std::string_view name);
 // "The client shop", or "A client" if it has no name.
 std::string client_text(std::string_view name);
 // "the producer shop", or "a newer producer" if the one that has fenced another is not known.
 std::string successor_text(std::string_view name);
+// Cuts the middle out of a longer text, because a reason stands at its end.
+std::string shortened_in_middle(const std::string& text, std::size_t most_bytes);
 // The name in the live view, and the words for several troubles of the kind.
 const char* name_of(Trouble::Kind kind);
 const char* plural_of(Trouble::Kind kind);

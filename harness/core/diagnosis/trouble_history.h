@@ -27,6 +27,7 @@ struct TroubleHistory {
     TimeNs time_ns = 0;
     Trouble trouble;
     std::int64_t records = 0;
+    const char* cause = "";  // It is set where one subject can have several.
   };
   struct Group {
     // So many departures within the window mean that a group does not settle.

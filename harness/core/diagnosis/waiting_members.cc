@@ -10,8 +10,7 @@ namespace wt::harness::diagnosis {
 namespace {
 
 std::string joining_cause(const Membership::Member& member, const Membership::Member* awaited, bool is_gone) {
-  if (awaited == nullptr || awaited->id_hash == member.id_hash)
-    return "it has not finished joining, so the application must keep polling";
+  if (awaited == nullptr || awaited->id_hash == member.id_hash) return "it has not finished joining";
   return "it is still joining, and the group waits for " + awaited_member_text(*awaited, is_gone);
 }
 
@@ -125,9 +124,7 @@ WaitingMembers::Wait WaitingMembers::wait_for(const std::string& id, const Membe
     wait.is_passing = true;
   } else if (holder == &member && !has_fetched(id, member)) {
     const std::string failure = defects_.failed_lookup(id, member.client);
-    wait.cause = "it has joined but has not fetched them, " +
-                 (failure.empty() ? "as when the application stops polling or pauses its consumer"
-                                  : "because " + failure);
+    wait.cause = "it has joined but has not fetched them" + (failure.empty() ? "" : ", because " + failure);
     wait.is_passing = true;
   } else if (holder == nullptr && std::ranges::all_of(membership.members, &Membership::Member::is_settled)) {
     const auto count = past.partition_counts.find(partition.first);
@@ -138,8 +135,7 @@ WaitingMembers::Wait WaitingMembers::wait_for(const std::string& id, const Membe
     } else {
       wait.cause += "the assignor has left it out";
       if (std::ranges::any_of(membership.members, differs))
-        wait.cause +=
-            ". The members subscribe to different topics, which some clients cannot assign in one group";
+        wait.cause += ". The members subscribe to different topics";
     }
   }
   return wait;

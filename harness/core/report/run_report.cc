@@ -12,6 +12,7 @@
 #include "harness/core/journal/payloads.h"
 #include "harness/core/report/pages.h"
 #include "harness/core/report/partition_samples.h"
+#include "harness/core/report/usual_conditions.h"
 #include "harness/core/simulation/replay_session.h"
 #include "harness/core/text/text.h"
 #include "harness/core/timeline/timeline.h"
@@ -120,6 +121,8 @@ class ObservedRun final : public OutputReceiver {
     if (is_page_) samples_.sample_all();
     timeline_.give_up_lost();
     troubles_ = timeline_.diagnose(diagnosis::kAtTheEnd);
+    if (!troubles_.empty() && options.usual_run)
+      troubles_ = timeline_.diagnose(diagnosis::kAtTheEnd, conditions_in(options.usual_run()));
     if (const cluster::Replication* const replication = simulated.cluster().replication()) {
       for (const auto& loss : replication->oracle().losses()) lost_acknowledged_ += loss.acknowledged;
     }
@@ -268,11 +271,13 @@ std::string page_of(const ObservedRun& run, const std::string& name) {
   return page;
 }
 
-std::string text_of(const ObservedRun& run) {
+std::string text_of(const ObservedRun& run, FoldedRequests* folded) {
   const std::uint64_t dropped = run.events().dropped();
   std::string text = dropped == 0 ? "" : "  … " + std::to_string(dropped) + " earlier events\n";
-  for (const TimelineEvent* event : in_order(run.events(), listed_at))
-    text += to_text(*event, run.outline().head.epoch_ns) + "\n";
+  for (const TimelineEvent* event : in_order(run.events(), listed_at)) {
+    if (folded == nullptr || !folded->take(*event))
+      text += to_text(*event, run.outline().head.epoch_ns) + "\n";
+  }
   return text;
 }
 
@@ -282,7 +287,10 @@ RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal,
                      const ReportOptions& options) {
   const ObservedRun run(simulated, journal, options);
   RunReport out;
-  out.text = options.form == Form::page ? page_of(run, options.name) : text_of(run);
+  FoldedRequests folded;
+  out.text = options.form == Form::page ? page_of(run, options.name)
+                                        : text_of(run, options.folds_routine ? &folded : nullptr);
+  out.folded = folded.line();
   out.events = run.events().all().size();
   out.problem = run.problem();
   out.diagnosis = diagnosis_text(run.troubles());
@@ -296,12 +304,17 @@ RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal,
 }
 
 StatusOr<RunReport> report_run(const std::string& path, Form form) {
+  return report_run(path, ReportOptions{.form = form});
+}
+
+StatusOr<RunReport> report_run(const std::string& path, ReportOptions options) {
   const StatusOr<JournalReader> journal = JournalReader::open_file(path);
   if (!journal.ok()) return journal.status();
-  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal->head());
-  if (!options.ok()) return options.status();
-  SimulatedCluster simulated(*options);
-  return report_run(simulated, *journal, {.form = form, .name = to_path(path).filename().string()});
+  const StatusOr<cluster::ClusterOptions> of_cluster = recorded_options(journal->head());
+  if (!of_cluster.ok()) return of_cluster.status();
+  SimulatedCluster simulated(*of_cluster);
+  options.name = to_path(path).filename().string();
+  return report_run(simulated, *journal, options);
 }
 
 StatusOr<RecordedEvents> events_of_recording(const JournalReader& journal) {

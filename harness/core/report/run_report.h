@@ -2,6 +2,7 @@
 // recording is replayed while a timeline observes it.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,9 +15,13 @@ namespace wt::harness {
 struct ReportOptions {
   enum class Form : std::uint8_t { page, text };
   Form form = Form::page;
-  std::string name;  // of the run, for the page's title
+  std::string name{};  // of the run, for the page's title
   // The newest events are kept. With their requests and responses so many take about 200 MB.
   std::size_t most_events = 250'000;
+  bool folds_routine = false;  // The text leaves out what FoldedRequests takes.
+  // Returns the bytes of a recording of the same program without faults, or nothing. The diagnosis leaves out
+  // what holds there too. It is called only if there is a trouble.
+  std::function<std::string()> usual_run{};
 };
 
 struct RunReport {
@@ -25,12 +30,15 @@ struct RunReport {
   std::string problem;       // why it does not reach the end of the run, or empty
   // What else a reader must know: that another release made the recording, or that events are left out.
   std::vector<std::string> notices;
+  std::string folded;     // the line that stands for the folded requests, or empty
   std::string diagnosis;  // the paragraph on the troubles at the end of the run, or empty
 };
 
 // Fails if the file is no recording of a cluster. A recording of this release that comes out differently is
 // shown as far as it is the same; one of another release is shown to its end.
 StatusOr<RunReport> report_run(const std::string& path, ReportOptions::Form form = ReportOptions::Form::page);
+// The page has the file's name instead of that of the options.
+StatusOr<RunReport> report_run(const std::string& path, ReportOptions options);
 // The same on a given cluster, which must be new and made from the recording's options.
 RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal, const ReportOptions& options);
 // The same as events, in the order of a listing.

@@ -1,5 +1,6 @@
 #include "harness/core/timeline/cluster_state.h"
 
+#include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/log_facts.h"
 #include "harness/core/text/text.h"
 #include "sim/cluster/commands/states.h"
@@ -32,8 +33,9 @@ std::string line_of(const cluster::PartitionView& view) {
   line += view.leader < 0 ? "no leader" : "leader " + std::to_string(view.leader);
   line += ", epoch " + std::to_string(view.leader_epoch);
   if (view.leo >= 0) {
-    line += ", offsets " + std::to_string(view.log_start) + " to " + std::to_string(view.leo);
-    if (view.lso != view.leo) line += ", readable to " + std::to_string(view.lso);
+    line += ", " +
+            (view.leo > view.log_start ? offsets_text(view.log_start, view.leo - view.log_start) : "empty");
+    line += absl::StrCat(", LSO ", view.lso, ", HW ", view.hw, ", LEO ", view.leo);
   }
   return line;
 }
@@ -42,10 +44,10 @@ std::string line_of(cluster::Cluster& cluster, const cluster::GroupView& group) 
   std::string line =
       "group " + group.group + ": " + group.state + ", " + counted(std::ssize(group.members), "member");
   for (const cluster::GroupView::Offset& committed : group.offsets) {
-    line += ", " + committed.topic + "-" + std::to_string(committed.partition) + " read to " +
+    line += ", " + committed.topic + "-" + std::to_string(committed.partition) + " at offset " +
             std::to_string(committed.offset);
     const std::int64_t lag = cluster::lag_of(cluster, committed);
-    if (lag > 0) line += " of " + std::to_string(committed.offset + lag);
+    if (lag > 0) line += " with a lag of " + std::to_string(lag);
     const broker::Partition* const log = diagnosis::leader_log(cluster, committed.topic, committed.partition);
     if (const std::string_view left = log == nullptr ? "" : diagnosis::harmless_lag(*log, committed.offset);
         !left.empty())

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <vector>
 
+#include "harness/core/diagnosis/trouble.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/text/text.h"
 #include "harness/core/timeline/command_names.h"
@@ -17,6 +18,7 @@ using cluster::json::value;
 
 constexpr std::size_t kMostItems = 20;  // of a list
 constexpr std::size_t kMostText_bytes = 200;
+constexpr std::size_t kMostReason_bytes = 1000;
 constexpr std::size_t kMostMessage_bytes = 4096;  // of a Kafka request or response that a scenario spells out
 
 struct Phrase {
@@ -258,7 +260,7 @@ std::string error_text(const value& error) {
   std::string code = fields.text("code", "");
   // A broker's error, such as PRODUCER_FENCED, is the outcome of a command that was carried out.
   const bool is_of_broker = !code.empty() && code.front() >= 'A' && code.front() <= 'Z';
-  const std::string message = shortened(fields.text("message", ""), kMostText_bytes);
+  const std::string message = diagnosis::shortened_in_middle(fields.text("message", ""), kMostReason_bytes);
   if (is_of_broker || message.empty()) return code;
   const bool was_attempted = code == "timed_out" || code == "stopped" || code == "finding";
   return (was_attempted ? "failed: " : "rejected: ") + message;

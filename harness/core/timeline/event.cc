@@ -69,6 +69,19 @@ std::string to_text(const TimelineEvent& event, TimeNs start_ns) {
          to_sentence(event, start_ns);
 }
 
+bool FoldedRequests::take(const TimelineEvent& event) {
+  if (!event.finds_way || !event.routine || event.failed) return false;
+  counts_[event.what.substr(0, event.what.find(' '))] += event.times;
+  return true;
+}
+
+std::string FoldedRequests::line() const {
+  std::string line;
+  for (const auto& [api, count] : counts_)
+    line += (line.empty() ? "  … routine requests are left out: " : ", ") + std::to_string(count) + " " + api;
+  return line.empty() ? line : line + "\n";
+}
+
 TimelineEvent& EventList::add(TimelineEvent event) {
   event.id = ++last_id_;
   event.changed = ++changes_;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,7 @@ struct TimelineEvent {
   std::string result;  // "offsets 0 to 1"
   bool failed = false;
   bool routine = false;      // It changed nothing, like an empty Fetch.
+  bool finds_way = false;    // The request only tells its client where to send others.
   bool rare = false;         // It is important, although it is no failure and its kind is frequent.
   bool by_response = false;  // It is listed at its response, because nobody cares when a long poll began.
   std::uint64_t times = 1;   // Equal events are counted in one, which then lasts until `last_ns`.
@@ -57,6 +59,18 @@ TimeNs listed_at(const TimelineEvent& event);
 std::string to_sentence(const TimelineEvent& event, TimeNs start_ns);
 // The same behind the seconds since `start_ns`.
 std::string to_text(const TimelineEvent& event, TimeNs start_ns);
+
+// Counts the routine requests with which clients find their way, so that a failure's text can leave them out.
+class FoldedRequests {
+ public:
+  // Returns whether the event is such a request.
+  bool take(const TimelineEvent& event);
+  // Returns the line that stands for them, or nothing.
+  std::string line() const;
+
+ private:
+  std::map<std::string, std::uint64_t> counts_;  // by API
+};
 
 // The newest events. Their ids have no gaps.
 class EventList {

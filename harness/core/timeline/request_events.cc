@@ -48,6 +48,7 @@ void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   event.kind = TimelineEvent::Kind::request;
   event.time_ns = seen.time_ns;
   event.broker = seen.broker;
+  event.finds_way = waiting.request.finds_way;
   event.who = seen.client_id.empty() ? "(no name)" : printable(seen.client_id);
   if (const int instance = instances_.of_request(seen, body); instance > 1)
     event.who += " (" + std::to_string(instance) + ")";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/core/diagnosis/trouble.h"
 #include "harness/core/text/text.h"
 #include "sim/clients/request_traits.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
@@ -172,7 +173,9 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   RequestPhrase out;
   std::string offsets;
   out.text = api == nullptr ? "request" : api->name;
-  out.routine = requests::traits_of(out.text).has(requests::is_routine);
+  const requests::Traits& traits = requests::traits_of(out.text);
+  out.routine = traits.has(requests::is_routine);
+  out.finds_way = traits.has(requests::finds_way);
   out.group = seen.group;
   if (!seen.topic.empty()) out.text += " " + seen.topic;
   if (!seen.topic.empty() && seen.partition >= 0) out.text += "-" + std::to_string(seen.partition);
@@ -196,7 +199,7 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   if (!offsets.empty()) out.text += " (" + offsets + ")";
   if (const auto* leave = body.get<LeaveGroupRequest>();
       leave != nullptr && !leave->members.empty() && leave->members[0].reason)
-    out.text += " (" + shortened(*leave->members[0].reason, 80) + ")";
+    out.text += " (" + diagnosis::shortened_in_middle(*leave->members[0].reason, 255) + ")";
   if (const auto end = messaging::transaction_end_in(body)) out.text += end->commits ? ": commit" : ": abort";
   return out;
 }

@@ -13,6 +13,7 @@ struct RequestPhrase {
   std::string group;
   std::int64_t records = 0;  // that the request writes
   bool routine = false;      // Clients repeat it while nothing happens.
+  bool finds_way = false;    // See requests::finds_way.
   bool one_way = false;      // The client expects no response.
 };
 RequestPhrase describe_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body,

@@ -202,8 +202,10 @@ void Timeline::note_failed_wait(const cluster::json::object& query) {
   if (diagnosis_) diagnosis_->note_failed_wait(query);
 }
 
-std::vector<diagnosis::Trouble> Timeline::diagnose(const diagnosis::Patience& patience) {
-  return abridged_troubles(all_troubles(patience));
+std::vector<diagnosis::Trouble> Timeline::diagnose(const diagnosis::Patience& patience,
+                                                   const diagnosis::Conditions& usual) {
+  return diagnosis_ ? abridged_troubles(diagnosis_->examine(patience, usual))
+                    : std::vector<diagnosis::Trouble>();
 }
 
 std::vector<diagnosis::Trouble> Timeline::all_troubles(const diagnosis::Patience& patience) {
@@ -231,7 +233,12 @@ std::string Timeline::failure_text() {
   constexpr std::size_t kMostEarlierLines = 30;
   give_up_lost();
   const std::deque<TimelineEvent>& all = events_.all();
-  const std::size_t first = all.size() > kMostLines ? all.size() - kMostLines : 0;
+  FoldedRequests folded;
+  std::deque<const TimelineEvent*> listed;
+  std::size_t first = all.size();
+  for (; first > 0 && listed.size() < kMostLines; --first) {
+    if (!folded.take(all[first - 1])) listed.push_front(&all[first - 1]);
+  }
   std::string out =
       diagnosis_text(diagnose(diagnosis::kAtTheEnd)) + "what happened, in seconds since the cluster began:\n";
   const std::uint64_t earlier = first + events_.dropped();
@@ -242,7 +249,8 @@ std::string Timeline::failure_text() {
            (important.empty() ? " earlier lines\n" : " earlier lines, among them:\n");
   for (const TimelineEvent* const event : important) out += to_text(*event, cluster_.kernel().epoch()) + "\n";
   if (!important.empty()) out += "  …\n";
-  for (std::size_t i = first; i < all.size(); ++i) out += to_text(all[i], cluster_.kernel().epoch()) + "\n";
+  for (const TimelineEvent* const event : listed) out += to_text(*event, cluster_.kernel().epoch()) + "\n";
+  out += folded.line();
   if (!follows_requests_) out += "  requests are not listed; POST /v1/requests turns that on\n";
   return out + state_text(cluster_);
 }

@@ -69,8 +69,10 @@ class Timeline {
 
   // A wait for the state that this query returns has timed out, so the diagnosis explains that state too.
   void note_failed_wait(const cluster::json::object& query);
-  // Returns what is wrong with the cluster now, and what has gone wrong since the last reset.
-  std::vector<diagnosis::Trouble> diagnose(const diagnosis::Patience& patience);
+  // Returns what is wrong with the cluster now, and what has gone wrong since the last reset, except for the
+  // conditions in `usual`.
+  std::vector<diagnosis::Trouble> diagnose(const diagnosis::Patience& patience,
+                                           const diagnosis::Conditions& usual = {});
   // The same without any limit on the number of sentences, and in no order.
   std::vector<diagnosis::Trouble> all_troubles(const diagnosis::Patience& patience);
   // Returns the diagnosis as the live view has it. That of a large cluster may be a few seconds old.

@@ -243,15 +243,14 @@ search::Outcome Explainer::describe() {
   if (failed.ending.how == How::hang) outcome.verdict.kind = oracle::VerdictKind::stuck;
   outcome.verdict.sentence = printable(sentence());
   outcome.timeline =
-      search::wrapped_lines(ending_sentence(test_, failed.ending), search::kReportColumns - 4, 3);
+      search::wrapped_lines(ending_sentence(test_, failed.ending), search::kReportColumns - 4, SIZE_MAX);
   const TestEvents events = TestEvents::of(test_, failed);
   if (!passing_ && calm_.ending_of(failure_.test).how == How::passed)
     passing_ = Tried{{}, calm_.leftovers(failure_.test)};
-  if (passing_)
-    std::ranges::copy(first_differences(events, TestEvents::of(test_, passing_->run)),
-                      back_inserter(outcome.timeline));
+  const TestEvents usual = passing_ ? TestEvents::of(test_, passing_->run) : TestEvents();
+  if (passing_) std::ranges::copy(first_differences(events, usual), back_inserter(outcome.timeline));
   outcome.recording = events.recording;
-  add_diagnosis(outcome);
+  add_diagnosis(outcome, [&usual] { return usual.recording; });
   // The notes of a whole suite may be those of other tests.
   if (is_alone_ || test_.program == nullptr) outcome.differences = failed.notes;
   outcome.output = telling_output(failed);

@@ -3,14 +3,19 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 #include <re2/re2.h>
 
 #include <algorithm>
 #include <array>
 
+#include "harness/core/diagnosis/trouble.h"
+#include "harness/core/journal/recorder.h"
 #include "harness/core/report/run_report.h"
+#include "harness/core/simulation/replay_session.h"
 #include "harness/core/text/text.h"
 #include "harness/host/system/kept_recordings.h"
+#include "harness/host/system/memory_sink.h"
 #include "harness/search/command_output.h"
 #include "harness/search/timeline_views.h"
 #include "harness/test_command/frameworks/shared_steps.h"
@@ -24,6 +29,43 @@ const char* verb_of(How how) {
   return kVerbs.at(static_cast<std::size_t>(how));
 }
 
+// Sentences are left out whole, because each has its reason at its end.
+std::vector<std::string> diagnosis_lines(const std::string& paragraph) {
+  constexpr std::size_t kMaxSentences = 4;
+  std::vector<std::string> sentences = absl::StrSplit(paragraph, '\n', absl::SkipEmpty());
+  if (sentences.empty()) return {};
+  std::string text = sentences.front();
+  sentences.erase(sentences.begin());
+  for (std::size_t i = 0; i < std::min(sentences.size(), kMaxSentences); ++i) text += sentences[i];
+  if (sentences.size() > kMaxSentences)
+    absl::StrAppend(&text, " The report has ", sentences.size() - kMaxSentences, " more.");
+  absl::RemoveExtraAsciiWhitespace(&text);
+  return search::wrapped_lines(text, search::kReportColumns - 4, SIZE_MAX);
+}
+
+// A test that hangs or crashes is killed before its cluster can end the recording, and `report` and `replay`
+// would call that one partial. It has the whole run, so its replay is recorded instead.
+std::string with_end(const std::string& recording) {
+  const StatusOr<JournalReader> journal = JournalReader::open(Slice::copy_of(recording));
+  if (!journal.ok()) return recording;
+  JournalReader reader = *journal;
+  bool has_overflowed = false;
+  for (Entry entry; reader.next(entry);) has_overflowed = entry.kind == EntryKind::overflow;
+  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal->head());
+  if (reader.complete() || reader.is_damaged() || has_overflowed || !options.ok() ||
+      is_of_another_release(journal->head()))
+    return recording;
+  SimulatedCluster simulated(*options);
+  const auto copy = std::make_shared<MemorySink::Buffer>();
+  Recorder recorder(std::make_unique<MemorySink>(copy), {});
+  recorder.start(simulated.kernel(), journal->head());
+  ReplayOptions replay_options;
+  replay_options.recorder = &recorder;
+  if (!replay_on(simulated, *journal, replay_options).exact) return recording;
+  recorder.finish();
+  return recorder.intact() ? std::string(copy->copy().text()) : recording;
+}
+
 }  // namespace
 
 std::string ending_sentence(const SuiteTest& test, const TestEnding& ending) {
@@ -34,7 +76,7 @@ std::string ending_sentence(const SuiteTest& test, const TestEnding& ending) {
                     ending.line);
   std::string text = absl::StrReplaceAll(ending.text, {{"\n", " "}, {"\t", " "}});
   absl::RemoveExtraAsciiWhitespace(&text);
-  return sentence + (text.empty() ? "." : ": " + shortened(text, kMaxText_bytes));
+  return sentence + (text.empty() ? "." : ": " + diagnosis::shortened_in_middle(text, kMaxText_bytes));
 }
 
 std::string place_of(const TestEnding& ending) {
@@ -63,18 +105,19 @@ std::vector<std::string> telling_output(const AloneRun& run) {
   return search::last_lines(output, kLines);
 }
 
-void add_diagnosis(search::Outcome& outcome) {
-  constexpr std::size_t kDiagnosisLines = 8;
+void add_diagnosis(search::Outcome& outcome, const std::function<std::string()>& passing_run) {
   if (outcome.recording.empty()) return;
-  const StatusOr<RunReport> report = report_run(outcome.recording, ReportOptions::Form::text);
-  std::string diagnosis = report.ok() ? absl::StrReplaceAll(report->diagnosis, {{"\n", " "}}) : "";
-  absl::RemoveExtraAsciiWhitespace(&diagnosis);
-  if (!diagnosis.empty())
-    std::ranges::copy(search::wrapped_lines(diagnosis, search::kReportColumns - 4, kDiagnosisLines),
-                      back_inserter(outcome.timeline));
+  const auto usual_run = [&passing_run] {
+    const std::string path = passing_run();
+    return path.empty() ? path : search::read_file(path);
+  };
+  const StatusOr<RunReport> report =
+      report_run(outcome.recording, {.form = ReportOptions::Form::text, .usual_run = usual_run});
+  if (report.ok()) std::ranges::copy(diagnosis_lines(report->diagnosis), back_inserter(outcome.timeline));
   const std::string& test = outcome.verdict.test;
   outcome.recording =
-      save_recording(search::read_file(outcome.recording), test.empty() ? "command" : test).value_or("");
+      save_recording(with_end(search::read_file(outcome.recording)), test.empty() ? "command" : test)
+          .value_or("");
 }
 
 std::string failure_alone(const SuiteTest& test, const AloneRun& run) {

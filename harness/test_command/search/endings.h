@@ -1,6 +1,8 @@
 // The words for the way in which a test has ended.
 #pragma once
 
+#include <functional>
+
 #include "harness/search/outcome.h"
 #include "harness/test_command/search/suite.h"
 
@@ -16,7 +18,9 @@ std::string ending_cause(const SuiteTest& test, const TestEnding& ending);
 // Returns the end of the output, unless the framework has said where the test failed.
 std::vector<std::string> telling_output(const AloneRun& run);
 // Appends the diagnosis of the outcome's recording to its timeline, and gives that recording a lasting place.
-void add_diagnosis(search::Outcome& outcome);
+// `passing_run` returns the path of a recording in which the test passes, or nothing. What holds there too is
+// left out.
+void add_diagnosis(search::Outcome& outcome, const std::function<std::string()>& passing_run);
 // Says how a run without faults has failed, or returns nothing.
 std::string failure_alone(const SuiteTest& test, const AloneRun& run);
 

@@ -33,10 +33,10 @@ bool names_test(const std::string& option, const SuiteTest& test) {
   return !test.name.empty() && (option == test.name || option.starts_with(test.name + ": "));
 }
 
-void complete_finding(search::Finding& finding) {
+void complete_finding(search::Finding& finding, const TestRunner& runner) {
   search::Outcome& example = finding.example;
   example.timeline = {"Fault:    " + search::name_within_test(example.fault, example.verdict.test)};
-  add_diagnosis(example);
+  add_diagnosis(example, [&] { return runner.record_without_faults(finding.trial); });
   std::erase(finding.others, example.fault);
   for (std::string& other : finding.others) other = search::name_within_test(other, example.verdict.test);
 }
@@ -255,7 +255,8 @@ std::optional<SearchError> FaultSearch::run() {
     if (!plan.ok()) return SearchError{usage, std::string(message_of(plan.status()))};
     search::run_search(*plan, runner_, settings_, state_);
   }
-  for (search::Finding& finding : summary_.findings) complete_finding(finding);
+  for (search::Finding& finding : summary_.findings) complete_finding(finding, runner_);
+  suite_.remove_files();
   describe_coverage();
   doubt_unjudged_tests();
   if (settings_.is_interrupted()) return SearchError{interrupted, ""};

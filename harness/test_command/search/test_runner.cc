@@ -82,6 +82,13 @@ AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& fa
   return run;
 }
 
+std::string TestRunner::record_without_faults(const search::Trial& trial) const {
+  if (trial.faults.empty() || settings_.is_interrupted()) return "";
+  const Target& target = targets_[targets_by_stem_.at(trial.faults.front().stem)];
+  const AloneRun run = run_with(target, {}, run_.seed);
+  return run.ending.how == How::passed ? ClusterRun(run.files, target.part.cluster).recording : "";
+}
+
 // The jobs share what these runs have shown, so each test pays for them once.
 std::optional<std::uint64_t> TestRunner::seed_that_fails_alike(const Target& target,
                                                                const std::string& cause) const {

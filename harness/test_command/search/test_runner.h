@@ -12,6 +12,9 @@ class TestRunner final : public search::Runner {
       : suite_(suite), run_(run), settings_(settings) {}
 
   void add(const SuiteTest& test, TestFaults faults, search::Catalogue& catalogue);
+  // Runs the trial's test without faults, and returns the path of its cluster's recording if it passes.
+  // See Suite::run_alone().
+  std::string record_without_faults(const search::Trial& trial) const;
 
   Isolation isolation() const override { return Isolation::process_for_each_job; }
   void release() override { trunk_.end(); }

@@ -60,6 +60,29 @@ sim::Fault forgetting() {
 
 }  // namespace
 
+TEST_CASE("A search's diagnosis leaves out what also holds without faults") {
+  const auto program = [](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    run.cluster().create_topic("drafts");
+    run.heal();
+    sim::Producer habit(run.named("habit"), "habit");
+    sim::Producer victim(run.named("victim"), "victim");
+    if (!habit.begin() || !habit.send("drafts", "a") || !victim.begin() || !victim.send("orders", "a"))
+      return;
+    const bool forgets = run.fault("forgets to commit");
+    if (!forgets) (void)victim.commit();
+    run.expect(!forgets, "uncommitted");
+  };
+  RecordedCampaign recorded;
+  const sim::Result searched = recorded.campaign.run(program);
+  const auto failure = std::ranges::find(searched.failures, "uncommitted", &sim::Failure::check);
+  REQUIRE(failure != searched.failures.end());
+  CHECK_THAT(failure->timeline,
+             Catch::Contains("by the transaction victim") && !Catch::Contains("by the transaction habit"));
+  CHECK_THAT(recorded.campaign.run_with(program, failure->injected).failures.at(0).timeline,
+             Catch::Contains("by the transaction habit"));
+}
+
 TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
   RecordedCampaign recorded;
   const sim::Result result = recorded.campaign.run_with(send_few_orders, {refused_send(2), forgetting()});

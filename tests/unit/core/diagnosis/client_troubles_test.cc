@@ -216,7 +216,9 @@ TEST_CASE("a member that leaves with records unread is named only if it can have
   rig.run("leave", R"("client":"c")");
   rig.pass(10);
   if (outlasts_interval) {
-    CHECK_THAT(rig.at_the_end(), Contains("so it has either unsubscribed or exceeded max.poll.interval.ms."));
+    CHECK_THAT(
+        rig.at_the_end(),
+        Contains("is still connected, as a client is that unsubscribes or exceeds max.poll.interval.ms."));
   } else {
     CHECK(rig.at_the_end() == "");
   }
@@ -306,16 +308,26 @@ TEST_CASE("a Pulsar consumer that gets nothing is told why, also after it has le
     cause = "the subscription began at the end of orders-0 (Latest), so it skipped 1 earlier entry.";
   }
   SECTION("another consumer has the messages") {
-    const std::string type = GENERATE("Failover", "Shared");
-    add_subscriber(rig, "a", R"("type":")" + type + "\"");
+    add_subscriber(rig, "a", R"("type":"Shared")");
     rig.write();
-    add_subscriber(rig, "c", R"("type":")" + type + "\"");
-    cause = type == "Shared" ? "the consumer a holds 1 unacknowledged message." : "its active consumer is a.";
+    add_subscriber(rig, "c", R"("type":"Shared")");
+    cause = "the consumer a holds 1 unacknowledged message.";
   }
   rig.pass(2);
   rig.run("leave", R"("client":"c")");
   CHECK_THAT(rig.at_the_end(),
              Contains("The consumer c of the subscription mail has received nothing") && Contains(cause));
+}
+
+TEST_CASE("the standby of a Failover subscription is no trouble") {
+  Rig rig;
+  for (const char* const name : {"a", "c"}) add_subscriber(rig, name, R"("type":"Failover")");
+  rig.write();
+  for (const char* const command : {"poll", "acknowledge"}) rig.run(command, R"("client":"a")");
+  rig.pass(60);
+  CHECK(rig.live().empty());
+  rig.run("leave", R"("client":"c")");
+  CHECK(rig.at_the_end().empty());
 }
 
 TEST_CASE("a retry is named only if it has stored a duplicate") {

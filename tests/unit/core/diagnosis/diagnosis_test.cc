@@ -18,11 +18,12 @@ TEST_CASE("an open transaction is named once it has held a partition for long, a
   rig.write();
   rig.begin();
   CHECK(rig.live().empty());
-  CHECK_THAT(rig.timeline.failure_text(), StartsWith("diagnosis:\n  orders-0 has been held at offset 1"));
+  CHECK_THAT(rig.timeline.failure_text(),
+             StartsWith("diagnosis:\n  The LSO of orders-0 has been held at offset 1"));
   rig.run("move_leader", R"("topic":"orders")");
   rig.pass(28);
   CHECK(rig.live() ==
-        "diagnosis:\n  orders-0 has been held at offset 1 for 30 s by the transaction billing.\n");
+        "diagnosis:\n  The LSO of orders-0 has been held at offset 1 for 30 s by the transaction billing.\n");
   rig.run("commit_transaction", R"("client":"old")");
   CHECK(rig.live().empty());
 }
@@ -106,7 +107,7 @@ TEST_CASE("a group stands still only while a record waits for it, and a marker i
   rig.pass(38);
   commit();
   CHECK_THAT(rig.live(), Contains("The group g has made no progress in orders-0 for 40 s: it has no members "
-                                  "and is at offset 1 of 3."));
+                                  "and is at offset 1, and the HW is 3."));
 }
 
 TEST_CASE("a group that never commits is named until it does") {
@@ -116,7 +117,7 @@ TEST_CASE("a group that never commits is named until it does") {
   rig.join("c", GENERATE("classic", "consumer"));
   if (!is_written_first) rig.write();
   rig.pass(40);
-  CHECK_THAT(rig.live(), Contains("it has committed nothing"));
+  CHECK_THAT(rig.live(), Contains("it has no committed offset, and the HW is 1."));
   rig.consume();
   CHECK(rig.live().empty());
 }
@@ -147,7 +148,7 @@ TEST_CASE("a group does not settle if it waits for a member or keeps losing them
       rig.run("expire_member", R"("group":"g","member":")" + name + "\"");
     }
     rig.run("leave", R"("client":"c")");
-    CHECK_THAT(rig.live(), Contains("The group g does not settle: it has lost a member 4 times"));
+    CHECK_THAT(rig.live(), Contains("The group g has lost a member 4 times"));
     rig.pass(60);
     CHECK(rig.live().empty());
   }
@@ -263,7 +264,7 @@ TEST_CASE("a campaign's failure has the diagnosis, and none of the campaign's ow
   const sim::Failure failure = sim::Campaign().run_with(program, {}).failures.at(0);
   std::filesystem::remove(failure.recording);
   CHECK_THAT(failure.timeline,
-             StartsWith("diagnosis:\n  orders-0 is held at offset 0 by the transaction shop.\n"));
+             StartsWith("diagnosis:\n  The LSO of orders-0 is held at offset 0 by the transaction shop.\n"));
   CHECK_THAT(failure.timeline,
              Contains("crash broker 1") && Contains("heal the cluster") && Contains("skips 7 s"));
   for (const char* const step : {"crashes", "the port", "skips 100 ms", "remove all rules", "restart broker"})

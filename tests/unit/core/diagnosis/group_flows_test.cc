@@ -373,7 +373,7 @@ TEST_CASE("a member whose OffsetFetch has failed is not said to have stopped pol
   GroupRig rig;
   rig.write();
   rig.start();
-  CHECK_THAT(rig.at_the_end(), Contains("as when the application stops polling"));
+  CHECK_THAT(rig.at_the_end(), Contains("it has joined but has not fetched them."));
   rig.run("add_rule", R"("point":"kafka.request.received","api":"OffsetFetch","action":"hold")");
   rig.attempt("poll", R"("client":"c")");
   rig.pass(3);

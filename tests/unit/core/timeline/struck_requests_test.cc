@@ -26,6 +26,38 @@ TEST_CASE("a routine Kafka request that a rule has struck is listed before the h
   }
 }
 
+TEST_CASE("a failure's text folds the requests that only find the way, unless they are struck or fail") {
+  Rig rig({.requests = true});
+  rig.run("add_client", R"("name":"a","kafka_admin":{})");
+  const auto ask = [&rig](const std::string& topic) {
+    rig.run("request", R"("client":"a","api":"Metadata","version":4,"body":{"allowAutoTopicCreation":false,
+        "topics":[{"name":")" +
+                           topic + "\"}]}");
+    return rig.timeline.failure_text();
+  };
+  const std::string listed = " Metadata orders at broker ";
+  CHECK_THAT(ask("orders"), !Contains(listed) && Contains("  … routine requests are left out: 1 Metadata\n"));
+  CHECK_THAT(ask("missing"), Contains(" Metadata missing at broker "));
+  rig.run("add_rule", R"("point":"kafka.request.received","action":"delay","delay_ms":5,"api":"Metadata")");
+  CHECK_THAT(ask("orders"), Contains(listed));
+}
+
+TEST_CASE("a failure's text has each partition's offsets, LSO, HW and LEO") {
+  Rig rig;
+  CHECK_THAT(rig.timeline.failure_text(), Contains(", epoch 0, empty, LSO 0, HW 0, LEO 0\n"));
+  rig.write();
+  rig.begin();
+  CHECK_THAT(rig.timeline.failure_text(), Contains(", epoch 0, offsets 0 to 1, LSO 1, HW 2, LEO 2\n"));
+}
+
+TEST_CASE("a long message keeps the reason at its end") {
+  CHECK(diagnosis::shortened_in_middle("short", 5) == "short");
+  CHECK(diagnosis::shortened_in_middle("abcdéééééxyz", 8) == "abcd … xyz");
+  Rig rig;
+  rig.attempt("poll", R"("client":")" + std::string(2000, 'x') + "-end\"");
+  CHECK_THAT(rig.timeline.failure_text(), Contains("xxx-end'.\n"));
+}
+
 TEST_CASE("a routine Pulsar command that a rule has struck is listed") {
   const std::string command = GENERATE("FLOW", "LOOKUP");
   Rig rig({.requests = true});

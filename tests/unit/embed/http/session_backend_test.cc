@@ -240,7 +240,7 @@ TEST_CASE("a test waits for a state in one call, also for what is not there yet"
   CHECK(late.at("report").as_string().find("There is no group 'nobody'.\n") == 0);
   const json::object more = rig.call(200, "GET", "/v1/wait?topic=orders&leo=3&timeout_ms=10");
   CHECK(more.at("report").as_string().find("orders-0: leader ") == 0);
-  CHECK(more.at("report").as_string().find("offsets 0 to 2\n") != std::string::npos);
+  CHECK(more.at("report").as_string().find("offsets 0 to 1, LSO 2, HW 2, LEO 2\n") != std::string::npos);
 }
 
 TEST_CASE("a group has no lag while a member reads a partition where nothing is committed") {
@@ -261,7 +261,7 @@ TEST_CASE("a group has no lag while a member reads a partition where nothing is 
              Catch::StartsWith("diagnosis:\n  The client reader of the group totals has not got") &&
                  Catch::Contains("\n  The group totals has made no progress in orders-1") &&
                  Catch::Contains(
-                     "\ngroup totals: Stable, 1 member, orders-0 read to 0, orders-1 without a commit\n"));
+                     "\ngroup totals: Stable, 1 member, orders-0 at offset 0, orders-1 without a commit\n"));
   rig.call(200, "POST", "/v1/clients/reader/poll");
   rig.call(200, "POST", "/v1/clients/reader/commit");
   CHECK(rig.call(200, "GET", "/v1/wait?group=totals&lag=0").at("reached").as_bool());
