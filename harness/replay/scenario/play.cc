@@ -3,6 +3,7 @@
 #include <absl/strings/strip.h>
 
 #include <algorithm>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -382,7 +383,10 @@ class Player {
       work.answer = std::move(answer);
     }
     if (step.background) {
-      unheard_.push_back(background_.size());
+      // Only a client's pending operations end in their order.
+      const bool is_queued = !work.answer && call.contains("client");
+      unheard_[{text_at(call, "client"), is_queued ? -1 : position_}].push_back(background_.size());
+      background_places_[step.name] = background_.size();
       background_.push_back(std::move(work));
     } else if (work.answer) {
       expect(step, line_, *work.answer);
@@ -424,13 +428,20 @@ class Player {
 
   // Takes what was answered in the background meanwhile. What the step itself expects must hold.
   void listen() {
-    for (const std::size_t index : unheard_) {
+    std::set<std::size_t> heard;
+    for (auto& [source, queue] : unheard_) {
+      for (; !queue.empty(); queue.pop_front()) {
+        look_for_answer(background_[queue.front()]);
+        if (!background_[queue.front()].answer) break;
+        heard.insert(queue.front());
+      }
+    }
+    std::erase_if(unheard_, [](const auto& one) { return one.second.empty(); });
+    for (const std::size_t index : heard) {
       Background& work = background_[index];
-      look_for_answer(work);
-      if (work.answer && (work.step->expect || !work.step->save.empty()) && !std::exchange(work.judged, true))
+      if ((work.step->expect || !work.step->save.empty()) && !std::exchange(work.judged, true))
         expect(*work.step, work.line, *work.answer);
     }
-    std::erase_if(unheard_, [this](std::size_t index) { return background_[index].answer.has_value(); });
   }
   // An answer that no step has looked at must be as if it had been waited for.
   void check_background() {
@@ -444,8 +455,8 @@ class Player {
   // `operation { id: "…" }`
   void look_at_background(const Step& step) {
     const std::string name = text_at(step.call, "id");
-    Background* const work = find_last(background_, name);
-    if (work == nullptr) return miss(step, no_step(name));
+    if (!background_places_.contains(name)) return miss(step, no_step(name));
+    Background* const work = &background_[background_places_.at(name)];
     hear(step, *work);
     if (!work->answer) return;
     if (!work->step->expect) work->judged = true;  // this step says what it expects
@@ -554,7 +565,9 @@ class Player {
   std::vector<Armed> rules_;
   std::vector<RuleId> holding_rules_;  // They hold an operation in one partition.
   std::vector<Background> background_;
-  std::vector<std::size_t> unheard_;  // places in `background_`
+  std::map<std::string, std::size_t> background_places_;  // The latest one of each name.
+  // These places in `background_` have no response yet. Those of one queue get theirs in order.
+  std::map<std::pair<std::string, std::ptrdiff_t>, std::deque<std::size_t>> unheard_;
   bool has_disrupting_rule_ = false;
 };
 
