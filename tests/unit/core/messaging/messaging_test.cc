@@ -182,6 +182,19 @@ TEST_CASE("a Pulsar send shares its id with its receipt and its error") {
   CHECK_FALSE(send_in(numbered(receipt)));
 }
 
+TEST_CASE("a Pulsar batch shares its id with an error that names its highest sequence id") {
+  pulsar::CommandSend batch;
+  pulsar::CommandSendReceipt receipt;
+  pulsar::CommandSendError refusal;
+  batch.sequence_id = receipt.sequence_id = 7;
+  batch.highest_sequence_id = receipt.highest_sequence_id = refusal.sequence_id = 9;
+  const SendId id = send_in(frame_of(batch)).value().id;
+  for (const pulsar::Frame& response : {frame_of(receipt), frame_of(refusal)}) {
+    CHECK(outcome_in(response).value().id == id);
+    CHECK((exchange_id_of(pulsar::fields_of(response)) == ExchangeId(id)));
+  }
+}
+
 TEST_CASE("an ordering key is the key of a Pulsar message only for Kafka's consumers") {
   formats::PulsarPayload entry{{}, Slice::copy_of("v")};
   entry.metadata.partition_key = "a2V5";
