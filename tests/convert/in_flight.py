@@ -127,6 +127,25 @@ def negative_acknowledgements():
     return client, shop, consumers
 
 
+def separate_connections():
+    """With small queues, the order in which a broker reads the permits decides who gets a message."""
+    clients = [pulsar_client() for _ in range(5)]
+    consumers = [client.subscribe("orders", "mail", pulsar.ConsumerType.Shared, receiver_queue_size=5)
+                 for client in clients[1:]]
+
+    def drain(consumer):
+        with contextlib.suppress(pulsar.Timeout):
+            while True:
+                consumer.acknowledge(consumer.receive(2000))
+    workers = [threading.Thread(target=drain, args=(consumer,)) for consumer in consumers]
+    for worker in workers:
+        worker.start()
+    shop = send_batches(clients[0], 150)
+    for worker in workers:
+        worker.join()
+    return clients, shop, consumers
+
+
 if __name__ == "__main__":
     kept = globals()[sys.argv[1]]()
     # A normal exit would wait for the threads of the clients.

@@ -39,6 +39,9 @@ class InFlight(Conversions):
     def test_keeps_the_deliveries_of_every_subscription_type(self):
         self.assertRegex(self.scenario_of("negative_acknowledgements"), "negative_acknowledge|REDELIVER")
 
+    def test_keeps_the_deliveries_of_consumers_that_compete_for_permits(self):
+        self.assertIn("backlog: 0", self.scenario_of("separate_connections"))
+
 
 if __name__ == "__main__":
     unittest.main()

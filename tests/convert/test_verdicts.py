@@ -40,6 +40,24 @@ except web.HTTPError:
         self.assertIn("reproduces the recording.",
                       self.verdict_of(CRASHES + 'call("poll", client="mail", count=1)' + refusal))
 
+    def test_a_loss_needs_both_of_its_faults(self):
+        (self.folder / "loss.textproto").write_text("""cluster { log_kind: "replicated" }
+            step { create_topic { name: "pay" replicas: [1, 2, 3] } }
+            step { add_client { name: "shop" kafka_producer { idempotent: false acks: "leader" } } }
+            step { block { from: "broker-1" to: "broker-2" } } step { block { from: "broker-1" to: "broker-3" } }
+            step { advance { ms: 1000 } } step { send { client: "shop" topic: "pay" value: "a" } }
+            step { advance { ms: 1000 } } step { crash_broker { broker: 1 } } step { advance { ms: 1000 } }""")
+        self.wavetank("run", "loss.textproto", "--record", "run.wtj")
+        self.assertIn("had been acknowledged", self.wavetank("inspect", "--story", "run.wtj").stderr)
+        self.assertIn("reproduces the recording.", self.wavetank("convert", "run.wtj").stderr)
+
+    def test_refuses_a_raw_step_that_cannot_work(self):
+        for fields, reason in {'receive: "response" matching: "["': "The 'matching' is wrong",
+                               'command: "PING" matching: "{}"': "needs 'receive'",
+                               'receive: "close" flush: false': "does not flush"}.items():
+            (self.folder / "raw.textproto").write_text(f'step {{ pulsar_request {{ client: "shop" {fields} }} }}')
+            self.assertIn(reason, self.wavetank("run", "raw.textproto", code=4).stderr)
+
     def test_names_an_incident_that_the_scenario_lacks(self):
         # A conversion leaves out a frame that is no request.
         script = """if True:

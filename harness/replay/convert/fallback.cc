@@ -1,5 +1,6 @@
 #include "harness/replay/convert/fallback.h"
 
+#include "harness/replay/convert/interleaving.h"
 #include "harness/replay/convert/needed_faults.h"
 #include "harness/replay/convert/raw_steps.h"
 
@@ -82,6 +83,17 @@ Candidate assess(Conversion conversion, const Transcript& transcript) {
   return out;
 }
 
+// Returns those that are worth a try, the most readable first.
+std::vector<Fidelity> fidelities_for(const Wire& wire, const Transcript& transcript) {
+  std::vector<Fidelity> all;
+  if (!transcript.has_lookup_by_time && can_translate_writes(wire))
+    all.push_back(Fidelity::translated_writes);
+  for (const Fidelity one : {Fidelity::brief, Fidelity::exact, Fidelity::connections}) all.push_back(one);
+  if (!simultaneous_commands(wire).empty()) all.push_back(Fidelity::simultaneous_reads);
+  if (!postponed_exchanges(wire).empty()) all.push_back(Fidelity::serial_writes);
+  return all;
+}
+
 }  // namespace
 
 Reproduction best_reproduction(Conversion translated, const Transcript& transcript,
@@ -97,11 +109,7 @@ Reproduction best_reproduction(Conversion translated, const Transcript& transcri
   if (!again.ok()) return std::move(best.result);
   std::string raw_difference;
   bool has_raw_passed = false;
-  for (const Fidelity fidelity :
-       {Fidelity::translated_writes, Fidelity::brief, Fidelity::exact, Fidelity::connections}) {
-    if (fidelity == Fidelity::translated_writes &&
-        (transcript.has_lookup_by_time || !can_translate_writes(wire)))
-      continue;
+  for (const Fidelity fidelity : fidelities_for(wire, transcript)) {
     Transcript raw = with_raw_steps(*again, wire, fidelity);
     raw.notes = transcript.notes;
     Conversion conversion = write_scenario(raw, {kOriginalRules});

@@ -13,14 +13,16 @@ namespace {
 using cluster::Incident;
 using cluster::IncidentKind;
 
+bool ends_transaction(const Incident& one) {
+  return one.kind == IncidentKind::transaction_commit || one.kind == IncidentKind::transaction_abort;
+}
+
 // Returns what stays equal if other clients do the same work. Those have other names, make other requests,
 // and may find another broker in charge.
 Incident essence_of(const Incident& one) {
   Incident essence{.kind = one.kind, .topic = one.topic, .partition = one.partition, .group = one.group};
-  const bool is_end =
-      one.kind == IncidentKind::transaction_commit || one.kind == IncidentKind::transaction_abort;
   // Only a Kafka transaction has an epoch, and an id that its client has chosen.
-  if (!is_end || one.current_epoch >= 0) essence.transaction = one.transaction;
+  if (!ends_transaction(one) || one.current_epoch >= 0) essence.transaction = one.transaction;
   switch (one.kind) {
     case IncidentKind::fault:
       return {.kind = one.kind, .point = one.point, .action = one.action};
@@ -85,9 +87,10 @@ std::string incident_text(const Incident& one, std::int64_t count) {
                       count > 1 ? absl::StrCat(", ", count, " times") : "");
 }
 
-// A simulated client has refusals of its own, and splits a shared Pulsar transaction.
-bool is_fence_or_loss(IncidentKind kind) {
-  return kind != IncidentKind::refusal && kind != IncidentKind::fault && cluster::row_of(kind).folds_repeats;
+// A simulated client has refusals of its own, and splits a Pulsar transaction that several clients share.
+bool may_be_added(const Incident& essence) {
+  return essence.kind == IncidentKind::refusal || essence.kind == IncidentKind::fault ||
+         (ends_transaction(essence) && essence.transaction.empty());
 }
 
 }  // namespace
@@ -142,7 +145,7 @@ IncidentDifferences compare_incidents(const Incidents& recorded, const Incidents
   }
   for (const auto& [essence, group] : found) {
     const std::int64_t surplus = count_of(group) - count_of(wanted[essence]);
-    if (surplus > 0 && is_fence_or_loss(essence.kind))
+    if (surplus > 0 && !may_be_added(essence))
       out.grave.push_back("The recording lacks this incident of the scenario: " +
                           incident_text(group.back().incident, surplus) + ".");
   }

@@ -16,10 +16,17 @@ enum class Fidelity : std::uint8_t {
   // As `exact`, but each Pulsar connection is one client, which writes together what its broker has read
   // together. A Fetch expects no watermark, because a write that it has overtaken would come first.
   connections,
+  // These two are as `connections`, with a remedy of interleaving.h each.
+  simultaneous_reads,
+  serial_writes,
 };
 
+constexpr bool keeps_connections(Fidelity fidelity) {
+  return fidelity == Fidelity::connections || fidelity == Fidelity::simultaneous_reads ||
+         fidelity == Fidelity::serial_writes;
+}
 constexpr bool is_exact(Fidelity fidelity) {
-  return fidelity == Fidelity::exact || fidelity == Fidelity::connections;
+  return fidelity == Fidelity::exact || keeps_connections(fidelity);
 }
 
 // Whether simulated producers can stand in for all plain ones.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/replay/convert/interleaving.h"
 #include "sim/clients/request_traits.h"
 
 namespace wt::harness::convert {
@@ -33,6 +34,7 @@ bool concerns_records(const Trouble& trouble) {
 
 // Faults of one sort are removed together, because a problem may need several. It is empty for other steps.
 std::string sort_of_fault(const Step& step) {
+  if (step.name.starts_with(kGatheringStep)) return "";
   if (std::ranges::count(kFaultCommands, step.word()) > 0) return step.word();
   std::string sort;
   for (const char* const field : {"point", "action", "api", "command", "error", "topic"})
@@ -110,9 +112,10 @@ bool passes_without_cause(const Conversion& conversion, const Transcript& transc
   std::vector<std::string> suspects(sorts.begin(), sorts.end());
   suspects.resize(std::min(suspects.size(), kMostSortsTried));
   for (const std::string& sort : suspects) {
+    if (sorts.size() == 1 || !troubles_caused_by({sort}, conversion, transcript).empty()) continue;
+    // Each of two faults may be enough for the problem.
     sorts.erase(sort);
-    if (sorts.empty() || troubles_caused_by(sorts, conversion, transcript).size() < gone.size())
-      sorts.insert(sort);
+    if (troubles_caused_by(sorts, conversion, transcript).size() < gone.size()) sorts.insert(sort);
   }
   Scenario calm = without_faults(conversion.scenario, sorts);
   relax_other_steps(calm, gone);

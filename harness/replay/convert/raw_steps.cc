@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/replay/convert/assigned_ids.h"
+#include "harness/replay/convert/interleaving.h"
 #include "harness/replay/convert/names.h"
 #include "harness/replay/convert/request_bodies.h"
 #include "sim/controller/names.h"
@@ -37,7 +38,7 @@ void erase_watermarks(json::object& outcome) {
 }
 
 struct Event {
-  enum class Kind : std::uint8_t { action, open, ask, end, close, hit, topic, expiry };
+  enum class Kind : std::uint8_t { action, open, pause, resume, ask, end, close, hit, topic, expiry };
   Moment at;
   Kind kind = Kind::action;
   std::size_t index = 0;  // in the list of the wire that `kind` names
@@ -75,6 +76,7 @@ class RawWriter {
       const Event& event = events_[at];
       if (event.kind == Event::Kind::action) write_action(*event.action);
       if (event.kind == Event::Kind::open) client_for(wire_.exchanges[event.index]);
+      if (event.kind == Event::Kind::pause || event.kind == Event::Kind::resume) write_gathering(event);
       if (event.kind == Event::Kind::ask) write_request(at);
       if (event.kind == Event::Kind::end) write_response(event.index);
       if (event.kind == Event::Kind::close) write_closing(event.index);
@@ -119,22 +121,44 @@ class RawWriter {
   // Whether the broker has read the second command without a break after the first. A rule must be added
   // between them, or it would strike the first.
   bool are_read_together(const Exchange& first, const Exchange& second) const {
-    return fidelity_ == Fidelity::connections && wire_.links[second.link].is_pulsar &&
-           first.step == second.step && client_of(first.link) == client_of(second.link) &&
-           !second.is_struck && !second.before_pause;
+    return keeps_connections(fidelity_) && wire_.links[second.link].is_pulsar && first.step == second.step &&
+           client_of(first.link) == client_of(second.link) && !second.is_struck;
+  }
+  // Returns the exchanges that it has listed.
+  std::set<std::size_t> list_simultaneous_commands() {
+    std::set<std::size_t> listed;
+    for (std::vector<std::size_t>& group : simultaneous_commands(wire_)) {
+      const std::size_t first = group.front();
+      const Moment at = wire_.exchanges[first].asked;
+      std::erase_if(group, [this](std::size_t index) { return !kept_[index]; });
+      for (const std::size_t index : group) events_.push_back({at, Event::Kind::open, index});
+      events_.push_back({at, Event::Kind::pause, first});
+      for (const std::size_t index : group) {
+        events_.push_back({at, Event::Kind::ask, index});
+        events_.push_back({wire_.exchanges[index].ended, Event::Kind::end, index});
+        listed.insert(index);
+      }
+      events_.push_back({at, Event::Kind::resume, first});
+    }
+    return listed;
   }
   void list_exchanges() {
+    std::set<std::size_t> listed;
+    if (fidelity_ == Fidelity::simultaneous_reads) listed = list_simultaneous_commands();
+    std::map<std::size_t, Moment> postponed;
+    if (fidelity_ == Fidelity::serial_writes) postponed = postponed_exchanges(wire_);
     std::optional<Event> previous;
     for (std::size_t index = 0; index < kept_.size(); ++index) {
-      if (!kept_[index]) continue;
+      if (!kept_[index] || listed.contains(index)) continue;
       const Exchange& exchange = wire_.exchanges[index];
       // A paused broker would not respond to CONNECT.
       if (exchange.before_pause && wire_.links[exchange.link].is_pulsar)
         events_.push_back({*exchange.before_pause, Event::Kind::open, index});
-      Event ask{exchange.asked, Event::Kind::ask, index};
+      const bool is_postponed = postponed.contains(index);
+      Event ask{is_postponed ? postponed.at(index) : exchange.asked, Event::Kind::ask, index};
       if (!exchange.api.empty()) {
-        if (previous && !wire_.exchanges[previous->index].before_pause &&
-            are_read_together(wire_.exchanges[previous->index], exchange)) {
+        if (previous && are_read_together(wire_.exchanges[previous->index], exchange) &&
+            (is_postponed ? ask.at.sequence == previous->at.sequence : !exchange.before_pause)) {
           ask.at = previous->at;
           unflushed_.insert(previous->index);
         }
@@ -166,7 +190,8 @@ class RawWriter {
     const Exchange& exchange = wire_.exchanges[events_[at].index];
     if (skipped_ns(exchange.ended.time_ns) - skipped_ns(exchange.asked.time_ns) > kLongestHarmlessSilence_ns)
       return false;
-    for (std::size_t next = at + 1; events_[next].at.sequence < exchange.ended.sequence; ++next) {
+    for (std::size_t next = at + 1;
+         next < events_.size() && events_[next].at.sequence < exchange.ended.sequence; ++next) {
       const Event& event = events_[next];
       const bool is_unasked = event.kind == Event::Kind::ask && wire_.exchanges[event.index].api.empty();
       const bool is_idle = event.kind == Event::Kind::close && !clients_.contains(event.index);
@@ -226,6 +251,13 @@ class RawWriter {
     }
     if (!out_.empty()) mark_cause(action.end_ns);
   }
+  void write_gathering(const Event& event) {
+    advance_to(event.at.time_ns);
+    const bool begins = event.kind == Event::Kind::pause;
+    const StepRef step = add({{"do", begins ? "pause_broker" : "resume_broker"},
+                              {"broker", wire_.links[wire_.exchanges[event.index].link].broker}});
+    if (begins) step->name = step_names_.take(std::string(kGatheringStep));
+  }
   void write_topic(const TopicId& topic) {
     const StepRef step = add({{"get", "topic"}, {"topic", topic.topic}});
     step->within_ms = kUsualWait_ms;
@@ -251,7 +283,7 @@ class RawWriter {
 
   // Returns the link under which the client of this one is known.
   std::size_t client_of(std::size_t link) const {
-    return fidelity_ == Fidelity::connections ? wire_.links[link].first_of_connection : link;
+    return keeps_connections(fidelity_) ? wire_.links[link].first_of_connection : link;
   }
   bool goes_to_recorded_broker(const Exchange& exchange) const {
     return is_exact(fidelity_) || exchange.meets_pause || is_misdirected(exchange);
@@ -260,8 +292,7 @@ class RawWriter {
     const auto [known, is_new] = clients_.try_emplace(client_of(exchange.link));
     if (!is_new) return known->second;
     const Link& link = wire_.links[exchange.link];
-    const std::string stem =
-        link.is_pulsar && fidelity_ == Fidelity::connections ? "pulsar" : name_stem(link.name);
+    const std::string stem = link.is_pulsar && keeps_connections(fidelity_) ? "pulsar" : name_stem(link.name);
     known->second = names_.take(stem.empty() ? "client" : stem);
     json::object call{{"do", "add_client"}, {"name", known->second}};
     if (!link.is_pulsar) {
@@ -313,7 +344,7 @@ class RawWriter {
       return;
     }
     json::object outcome = outcome_of(*exchange.response);
-    if (fidelity_ == Fidelity::connections && exchange.api == "Fetch") erase_watermarks(outcome);
+    if (keeps_connections(fidelity_) && exchange.api == "Fetch") erase_watermarks(outcome);
     if (!outcome.empty()) step->expect = json::object{{"response", json::serialize(outcome)}};
     ids_.offer(*exchange.response, link.is_pulsar, client_for(exchange), step);
   }
@@ -326,7 +357,7 @@ class RawWriter {
   // A step takes the oldest frame of its kind, so it names its own wherever another may be there.
   void put_awaited(const Exchange& exchange, json::object& call) {
     call["receive"] = exchange.awaited;
-    bool has_rivals = fidelity_ == Fidelity::connections;
+    bool has_rivals = keeps_connections(fidelity_);
     if (exchange.awaited == "response") {
       std::int64_t& unreceived = unreceived_[client_of(exchange.link)];
       has_rivals = exchange.api.empty() || unreceived > 1;
@@ -339,7 +370,7 @@ class RawWriter {
     const std::size_t index = events_[at].index;
     const Exchange& exchange = wire_.exchanges[index];
     const bool is_pulsar = wire_.links[exchange.link].is_pulsar;
-    advance_to(exchange.asked.time_ns);
+    advance_to(events_[at].at.time_ns);
     if (exchange.only_reads()) note_lookup(exchange.body);
     json::object call = call_for(exchange, client_for(exchange));
     for (auto [hit, end] = hits_.equal_range(index); hit != end; ++hit) write_hit(*hit->second, out_.end());
@@ -357,7 +388,7 @@ class RawWriter {
     if (!is_pulsar && !exchange.role.empty() && !exchange.role.contains("topic"))
       noticed_.insert(exchange.link);
     if (waits) {
-      clock_ns_ += took_ns;
+      clock_ns_ += std::max<DurationNs>(exchange.ended.time_ns - events_[at].at.time_ns, 0);
       return expect_response(exchange, step);
     }
     if (!is_pulsar) {
@@ -426,6 +457,9 @@ Transcript with_raw_steps(const Transcript& transcript, const Wire& wire, Fideli
   raw.actions = RawWriter(transcript, wire, fidelity).write();
   raw.last_disconnections.clear();
   raw.untranslated = wire.notes;
+  if (fidelity == Fidelity::simultaneous_reads)
+    raw.untranslated.insert("Each pause with the name '" + std::string(kGatheringStep) +
+                            "' takes no time, and only lets a broker read several connections at once.");
   return raw;
 }
 

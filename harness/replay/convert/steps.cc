@@ -133,6 +133,11 @@ class StepWriter {
     bool is_paused = false;
     bool has_polled = false;  // Since its last commit.
   };
+  // A Pulsar consumer that comes back takes the name of its former self.
+  struct Former {
+    std::string name;
+    bool is_running = false;
+  };
   using ActorId = std::pair<std::size_t, Place>;
 
   std::vector<Step>& steps() { return out_.scenario.steps; }
@@ -201,6 +206,11 @@ class StepWriter {
   }
 
   std::string new_name(const Client& client) {
+    if (client.kind == "pulsar_consumer" && departed_.contains(client.name)) {
+      Former former = std::move(departed_.extract(departed_.lower_bound(client.name)).mapped());
+      if (former.is_running) add({{"do", "remove_client"}, {"client", former.name}});
+      return std::move(former.name);
+    }
     std::string stem = name_stem(client.name);
     // One client id often stands for a producer and a consumer. A Pulsar consumer's name decides what it
     // gets.
@@ -454,6 +464,8 @@ class StepWriter {
         tell(actor, "remove_client");
         deserted_groups_.insert(group);
       }
+      if (client.kind == "pulsar_consumer" && !actor.name.empty())
+        departed_.emplace(client.name, Former{actor.name, action.kind == Action::Kind::leave});
       at = actors_.erase(at);
     }
   }
@@ -515,6 +527,7 @@ class StepWriter {
   std::map<std::pair<std::string, Place>, std::int64_t> committed_;
   std::set<const Action*> leading_offsets_;  // Records follow them in their transaction.
   UniqueNames names_;
+  std::multimap<std::string, Former> departed_;  // By the recorded name.
   std::set<std::string> rules_;
   std::map<Detail, std::string> unawaited_holds_;  // The names of their rules.
   std::map<std::size_t, std::string> held_steps_;  // By client.

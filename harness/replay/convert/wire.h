@@ -41,8 +41,11 @@ struct Exchange {
   std::optional<json::object> response{};  // Only one that has left the broker counts.
   std::string error{};
   Moment asked{};
-  Moment ended{};                        // The response has come, or the client has stopped waiting for it.
-  std::uint64_t step = 0;                // The broker has read it in this step of the kernel.
+  Moment ended{};           // The response has come, or the client has stopped waiting for it.
+  Place log{};              // It is set for a write.
+  std::uint64_t batch = 0;  // So many batches of inputs had come when the broker read it.
+  TimeNs read_ns = 0;
+  std::uint64_t step = 0;                // The broker has read it then, and in this step of the kernel.
   std::optional<Moment> before_pause{};  // It is set if the request has waited for the end of that pause.
   bool meets_pause = false;  // Some broker was paused, which a search for the addressee might ask.
   bool is_idle = false;      // This Fetch has waited through a pause, and has got nothing.

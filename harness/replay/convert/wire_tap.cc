@@ -1,5 +1,6 @@
 #include "harness/replay/convert/wire_tap.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/core/journal/payloads.h"
@@ -72,6 +73,8 @@ Exchange& WireTap::begin(Connection& connection, std::optional<messaging::Exchan
   const std::optional<Wait>& wait = arrivals_.wait();
   exchange.asked = wait ? wait->arrived : moment();
   exchange.ended = moment();
+  exchange.batch = batches_;
+  exchange.read_ns = exchange.ended.time_ns;
   exchange.step = draft_.cluster().kernel().steps();
   if (wait) exchange.before_pause = wait->before_pause;
   exchange.meets_pause = wait || arrivals_.is_any_paused();
@@ -128,6 +131,7 @@ void WireTap::on_kafka_arrival(const events::KafkaArrival& event) {
                               .role = role_of(seen, traits.addressee)});
   exchange.is_plain_write = seen.transactional_id.empty() &&
                             (produce != nullptr || body.get<kafka::InitProducerIdRequest>() != nullptr);
+  if (produce != nullptr) exchange.log = {seen.topic, seen.partition};
   if (!has_response) exchange.response.emplace();
   if (const auto* const fetch = body.get<kafka::FetchRequest>()) {
     connection.fetches.take(*fetch);
@@ -208,6 +212,7 @@ void WireTap::follow_jumps(const Entry& input) {
 void WireTap::on_input(const Entry& input) {
   catch_up();
   follow_jumps(input);
+  if (input.first_of_batch) ++batches_;
   if (input.kind != EntryKind::half_close && input.kind != EntryKind::reset) return;
   const Exchange* const waiting = open_request(input.connection);
   if (waiting == nullptr || wire_.links[waiting->link].is_pulsar) return;
@@ -239,12 +244,15 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
     link.name = "transactions";
   }
   Connection& connection = connections_[subject.connection];
-  begin(connection, fields.has_response() ? std::optional(messaging::exchange_id_of(fields)) : std::nullopt,
-        {.link = link_for(connection, key, std::move(link)),
-         .api = api,
-         .purpose = traits.purpose,
-         .body = std::move(body),
-         .awaited = fields.has_response() ? "response" : ""});
+  begin(
+      connection, fields.has_response() ? std::optional(messaging::exchange_id_of(fields)) : std::nullopt,
+      {.link = link_for(connection, key, std::move(link)),
+       .api = api,
+       .purpose = traits.purpose,
+       .body = std::move(body),
+       .awaited = fields.has_response() ? "response" : "",
+       .log = fields.type == pulsar::CommandType::send ? Place(subject.topic, std::max(subject.partition, 0))
+                                                       : Place()});
 }
 
 void WireTap::on_pulsar_response(const events::PulsarResponse& event) {

@@ -61,6 +61,7 @@ class WireTap final : public Observer {
   std::map<RuleId, std::uint64_t> passes_;  // Those of each rule before `working_`.
   controller::ImagePtr image_;
   std::set<Uuid> topic_ids_;
+  std::uint64_t batches_ = 0;
   bool is_expiring_ = false;  // The command under way is the last of the wire's expiries.
   Observation observation_{draft_.cluster().kernel().observers(), *this};
 };
