@@ -9,6 +9,7 @@
 #include "harness/cli/scenario_arguments.h"
 #include "harness/cli/test_command.h"
 #include "harness/cli/unknown_option.h"
+#include "harness/core/text/text.h"
 #include "harness/host/config/config_file.h"
 #include "harness/host/config/image_settings.h"
 #include "harness/host/config/named_options.h"
@@ -471,8 +472,12 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   out.exit_with_parent = flags.exit_with_parent;
   out.follow = flags.follow;
   out.skip = flags.skip;
-  if (Status valid = cluster::validate(cluster); !valid.ok()) return valid;
-  return out;
+  const Status valid = cluster::validate(cluster);
+  if (valid.ok()) return out;
+  // A note on a config file may explain the refusal, and only a cluster that starts would print it.
+  std::string message(message_of(valid));
+  for (const std::string& note : out.session.notes) message += " " + printable(note);
+  return make_status(valid.code(), message);
 }
 
 // The parser would take a number with a leading zero for an octal one.

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import resource
 from unittest import main, mock
 
@@ -55,11 +56,33 @@ class EnvFiles(ProgramTest):
                 self.assertEqual(is_named, "broker.conf:2: CLUSTER_ID is read as in Compose" in self.log())
                 self.assertNotIn("secret", self.log())
 
+    def test_only_a_setting_that_meant_something_else_in_version_0_7_is_named(self):
+        for text, names in (
+            # That version refused these.
+            ("KAFKA_NUM_PARTITIONS=${NONE:-3}\nKAFKA_AUTO_CREATE_TOPICS_ENABLE=${NONE:-false}", []),
+            ("PULSAR_PREFIX_brokerDeduplicationEnabled=${NONE:-true}", []),
+            ("DATA=C:\\users\nCLUSTER_ID=${NONE:-a}", []),
+            ("KAFKA_NUM_PARTITIONS=${NONE:-3}\nCLUSTER_ID=${NONE:-a}", ["CLUSTER_ID"]),
+            ("REGION=${NONE:-a}\nPULSAR_MEM=$REGION\nCLUSTER_ID=$REGION", ["CLUSTER_ID"]),
+            ("superUserRoles=${NONE:-a}\nunknown=${NONE:-a}", ["superUserRoles"]),
+            ("KAFKA_CLIENT_PASSWORDS=pa$KAFKA_NODE_ID", ["KAFKA_CLIENT_PASSWORDS"]),
+            ("CLUSTER_ID=${NONE}\nKAFKA_BROKER_RACK=a$$b", []),
+            # A backslash swallowed the next line, and a quote did not.
+            ("DATA=C:\\kafka\\\nCLUSTER_ID=west", ["CLUSTER_ID"]),
+            ("broker.rack=a\\\nCLUSTER_ID=west", ["broker.rack", "CLUSTER_ID"]),
+            ('TEXT="a\nKAFKA_NUM_PARTITIONS=2\n"', ["KAFKA_NUM_PARTITIONS"]),
+            ("CLUSTER_ID=a\\\n  b", []),
+        ):
+            with self.subTest(text):
+                said = self.start("a.env", f"KAFKA_NODE_ID=1\n{text}\n")
+                self.assertEqual(names, re.findall(r"(\S+) is read as in Compose", said))
+
     def test_a_file_that_version_0_7_took_for_a_broker_conf_is_named(self):
         for text, is_named in (
             ("export brokerDeduplicationEnabled=true", True),
             ("PULSAR_PREFIX_brokerDeduplicationEnabled=true", False),
             ("brokerDeduplicationEnabled=true", False),
+            ("DATA=C:\\kafka\\\nCLUSTER_ID=west", True),
         ):
             with self.subTest(text):
                 self.assertEqual(is_named, "0.7.0 took it for a broker.conf" in self.start("a", text))
@@ -102,6 +125,9 @@ class EnvFiles(ProgramTest):
 
     def test_a_refusal_names_the_placeholder(self):
         self.assertIn("${NONE}, which has no value", self.start("a.env", "KAFKA_NUM_PARTITIONS=${NONE}", code=2))
+        self.assertRegex(
+            self.start("a.env", "DIR=/a\nCLUSTER_ID=pa$DIR", code=2), "no slash.*:2: CLUSTER_ID is read as in Compose"
+        )
 
     def test_a_file_of_pulsar_is_told_from_a_broker_conf(self):
         setting = "brokerDeduplicationEnabled"

@@ -5,11 +5,12 @@
 #include <fstream>
 #include <span>
 #include <string_view>
-#include <utility>
 
+#include "absl/strings/ascii.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/text/text.h"
 #include "harness/host/config/env_values.h"
+#include "harness/host/config/kafka_image.h"
 #include "sim/pulsar/policies/broker_settings.h"
 
 namespace wt::harness {
@@ -31,10 +32,6 @@ Status bad_config_file(const std::string& message) {
 
 std::string_view after_blanks(std::string_view text) {
   return text.substr(std::min(text.find_first_not_of(kBlanks), text.size()));
-}
-
-std::string_view before_blanks(std::string_view text) {
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
 }
 
 bool is_continued(std::string_view line) {
@@ -196,33 +193,6 @@ ConfigKind config_kind_of(std::string_view path, const std::map<std::string, Pro
   return has_env_syntax || has_env_name ? ConfigKind::ambiguous : ConfigKind::properties;
 }
 
-// Version 0.7.0 only took the outer quotes or the comment off a property.
-std::string_view former_value(std::string_view text) {
-  if (!begins_with_quote(text)) return text.substr(0, text.find(" #"));
-  const std::size_t end = text.rfind(text.front());
-  return end == 0 ? text : text.substr(1, end - 1);
-}
-
-// `properties` and `variables` are the two readings of one file. No note quotes a value, which may be a
-// password.
-void note_changed_reading(const std::map<std::string, Property>& properties,
-                          const std::map<std::string, Property>& variables, std::vector<std::string>& notes) {
-  if (!configures_image(variables_among(properties)))
-    notes.emplace_back(
-        " It is read as an env file of Pulsar's image, whose defaults include a single broker and no "
-        "transactions. Wavetank 0.7.0 took it for a broker.conf");
-  for (const auto& [name, variable] : variables) {
-    const auto property = properties.find(name);
-    if (property == properties.end() || name.find('.') != std::string::npos) continue;
-    const bool is_same = before_blanks(former_value(property->second.value)) == before_blanks(variable.value);
-    if ((is_same && !is_continued(variable.written.value_or(""))) || notes.size() >= kMostHints) continue;
-    notes.push_back(
-        std::to_string(variable.line) + ": " + shortened(name, 100) +
-        " is read as in Compose, so it has another value than in Wavetank 0.7.0" +
-        (property->second.value.find('$') == std::string::npos ? "" : ". Single quotes keep a $"));
-  }
-}
-
 Status apply_properties(SessionOptions& options, const std::string& path,
                         const std::map<std::string, Property>& properties, ConfigKind kind) {
   const Variables variables = kind == ConfigKind::env_file ? variables_among(properties) : Variables();
@@ -241,6 +211,61 @@ Status apply_properties(SessionOptions& options, const std::string& path,
   const Status applied =
       kind == ConfigKind::env_file ? apply_image_variables(options, variables) : ok_status();
   return applied.ok() ? applied : bad_config_file(path + ": " + std::string(message_of(applied)));
+}
+
+// Version 0.7.0 only took the outer quotes or the comment off a variable.
+std::string former_value(const std::string& text) {
+  if (!begins_with_quote(text)) return text.substr(0, text.find(" #"));
+  const std::size_t end = text.rfind(text.front());
+  return end == 0 ? text : text.substr(1, end - 1);
+}
+
+bool can_have_effect(const std::string& name) {
+  if (is_variable_name(name)) return is_of_kafka_image(name) || configures_image({{name, ""}});
+  SessionOptions scratch;
+  return apply_known_config(scratch, name, "").value_or(true);
+}
+
+bool is_refused_alone(const std::string& name, const Property& property) {
+  SessionOptions scratch;
+  return !apply_properties(scratch, "", {{name, property}}, ConfigKind::env_file).ok();
+}
+
+// A null property is one that this reading of the file lacks. Nobody has relied on a value that was refused,
+// as a placeholder was in place of a number.
+bool has_other_meaning(const std::string& name, const Property* former, const Property* present) {
+  if (former == nullptr || present == nullptr) return can_have_effect(name);
+  return absl::StripAsciiWhitespace(former->value) != absl::StripAsciiWhitespace(present->value) &&
+         can_have_effect(name) && (!is_refused_alone(name, *former) || is_refused_alone(name, *present));
+}
+
+// Version 0.7.0 read an env file as properties. No note quotes a value, which may be a password.
+void note_changed_reading(const std::vector<std::string>& lines,
+                          const std::map<std::string, Property>& present, std::vector<std::string>& notes) {
+  StatusOr<std::map<std::string, Property>> former = properties_in(lines, Backslashes::always_escape);
+  if (!former.ok()) return;
+  const bool was_env_file = configures_image(variables_among(*former));
+  if (!was_env_file)
+    notes.emplace_back(
+        " It is read as an image's env file, so the defaults include a single broker and no transactions of "
+        "Pulsar. Wavetank 0.7.0 took it for a broker.conf");
+  const auto compare = [&notes](const std::string& name, const Property* before, const Property* now) {
+    if (notes.size() >= kMostHints || !has_other_meaning(name, before, now)) return;
+    const bool has_placeholder =
+        before != nullptr && now != nullptr && before->value.find('$') != std::string::npos;
+    notes.push_back(std::to_string((now != nullptr ? now : before)->line) + ": " + shortened(name, 100) +
+                    " is read as in Compose, so it has another value than in Wavetank 0.7.0" +
+                    (has_placeholder ? ". Single quotes keep a $" : ""));
+  };
+  for (auto& [name, property] : *former) {
+    if (was_env_file && (is_variable_name(name) || name.find('.') == std::string::npos))
+      property.value = former_value(property.value);
+    const auto found = present.find(name);
+    compare(name, &property, found == present.end() ? nullptr : &found->second);
+  }
+  for (const auto& [name, property] : present) {
+    if (!former->contains(name)) compare(name, nullptr, &property);
+  }
 }
 
 }  // namespace
@@ -319,8 +344,8 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   const ConfigKind kind = config_kind_of(path, *properties);
   std::vector<std::string> notes;
   if (kind == ConfigKind::env_file) {
-    const auto plain = std::exchange(properties, read_env_file(*lines, own_environment(), notes));
-    if (properties.ok()) note_changed_reading(*plain, *properties, notes);
+    properties = read_env_file(*lines, own_environment(), notes);
+    if (properties.ok()) note_changed_reading(*lines, *properties, notes);
   } else if (!is_named_env_file(path)) {
     properties = properties_in(*lines, Backslashes::always_escape);
   }
