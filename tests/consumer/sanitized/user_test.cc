@@ -101,6 +101,10 @@ TEST(Quiet, ARealClientIsHeldAndFailsOver) {
   hold.release();
   client.join();
   EXPECT_EQ(crash.hits(), 1U);
+  on_three_threads([&tank] {
+    EXPECT_FALSE(tank.incidents().empty());
+    for (const wavetank::Trouble& trouble : tank.diagnosis()) EXPECT_FALSE(trouble.text.empty());
+  });
   EXPECT_EQ(tank.records("orders").size(), 1U);
 }
 
