@@ -13,6 +13,7 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
+#include "harness/cli/serve_backlog.h"
 #include "harness/cli/serve_data.h"
 #include "harness/cli/serve_messages.h"
 #include "harness/cli/serve_resume.h"
@@ -97,50 +98,32 @@ void read_last_input(Driver& driver, std::chrono::steady_clock::time_point deadl
   }
 }
 
-// What clients have sent, and the brokers have not begun to handle.
-struct Backlog {
-  std::size_t size_bytes = 0;
-  std::int64_t connections = 0;
-};
-
-Backlog backlog_of(Session& session) {
-  const auto measure = [&session] {
-    SimulatedCluster& simulated = session.simulated();
-    Backlog backlog;
-    for (const ConnectionId id : simulated.streams().connections_of(simulated.cluster().outside_node())) {
-      const std::size_t size_bytes =
-          simulated.streams().external_backlog(id) + simulated.cluster().read_ahead_bytes(id);
-      backlog.size_bytes += size_bytes;
-      backlog.connections += size_bytes > 0 ? 1 : 0;
-    }
-    return backlog;
-  };
-  return session.driver().call(measure).value_or(Backlog());
+void warn_of(const std::string& warning) {
+  if (!warning.empty()) complain(warning);
 }
 
-// Requests with acks=0 queue up behind a slow one, and their client cannot know. The clock jumps while the
-// brokers work them off. The limits are for a request that is held, and for a client that keeps sending.
-void handle_last_requests(Session& session) {
-  constexpr DurationNs kStep_ns = 100 * kMillisecond_ns;
-  constexpr int kMostStepsWithoutProgress = 50;
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
-  Backlog left = backlog_of(session);
-  // A request that has begun is in no backlog, so a longer step follows the last.
-  bool is_busy = left.size_bytes > 0 || session.options().real_delays;
-  for (int stalled = 0; is_busy && stalled < kMostStepsWithoutProgress;) {
-    const DurationNs step_ns = left.size_bytes > 0 ? kStep_ns : kSecond_ns;
-    if (std::chrono::steady_clock::now() >= deadline || !session.advance(step_ns).ok()) break;
+// The driver shares the result, because a start that fails returns while the driver runs.
+std::shared_ptr<Backlog> watch_backlog(Session& session) {
+  const auto attach = [&session] {
+    auto backlog = std::make_shared<Backlog>(session.simulated());
+    session.driver().observe_inputs([backlog](const ConnectionInput& input) { backlog->count(input); });
+    return backlog;
+  };
+  return session.driver().call(attach).value();
+}
+
+// The time limit is for a client that keeps sending.
+void handle_last_requests(Session& session, Backlog& backlog) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::nanoseconds(kLongestDrain_ns);
+  while (std::chrono::steady_clock::now() < deadline) {
+    if (session.driver().call([&backlog] { return backlog.needs_rules_removed(); }).value_or(false))
+      session.execute_at_start(kRemoveRules);
+    const DurationNs step_ns =
+        session.driver().call([&backlog] { return backlog.next_drain_step_ns(); }).value_or(0);
+    if (step_ns == 0 || !session.advance(step_ns).ok()) break;
     read_last_input(session.driver(), deadline);
-    const Backlog before = std::exchange(left, backlog_of(session));
-    stalled = left.size_bytes == before.size_bytes ? stalled + 1 : 0;
-    is_busy = before.size_bytes > 0 || left.size_bytes > 0;
   }
-  if (left.size_bytes == 0) return;
-  std::fprintf(
-      stderr,
-      "wavetank: warning: The cluster stops before it has handled %zu bytes of requests on %s. Their "
-      "records are not saved, and a producer with acks=0 does not notice.\n",
-      left.size_bytes, counted(left.connections, "connection").c_str());
+  warn_of(session.driver().call([&backlog] { return backlog.warning(true); }).value_or(""));
 }
 
 // Looks now and then whether there is something to tell, without ever waiting for the cluster: it may be in
@@ -249,6 +232,7 @@ int serve(const ServeArguments& arguments) {
   const Status filled = resumption ? resume_session(session, *std::exchange(resumption, std::nullopt))
                                    : data->fill(executor_of(session), poster_of(session), arguments.topics);
   if (!filled.ok()) return refuse_start(filled);
+  const std::shared_ptr<Backlog> backlog = watch_backlog(session);
   session.driver().admit_clients();
   HttpServerOptions http;
   http.port = arguments.control_port;
@@ -297,11 +281,14 @@ int serve(const ServeArguments& arguments) {
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
     // The command can still commit and leave its groups, whose members the next start would wait for.
     if (child && !arguments.data.file.empty()) child->end();
-    if (!arguments.data.file.empty() || (child && child->exit_code()))
+    if (!arguments.data.file.empty() || (child && child->exit_code())) {
+      session.driver().set_max_backlog(kLastRead_bytes);
       read_last_input(session.driver(), std::chrono::steady_clock::now() + std::chrono::seconds(5));
-    if (!arguments.data.file.empty()) handle_last_requests(session);
+    }
+    if (!arguments.data.file.empty()) handle_last_requests(session, *backlog);
     saved = data->save(executor_of(session));
   });
+  if (arguments.data.file.empty()) warn_of(backlog->warning(false));
   // The session has ended, so calls of the control API wait no more.
   (*control)->stop();
   follower.look_last();

@@ -44,13 +44,14 @@ void Connections::accept(Runner& runner, const Arrival& arrival) {
   if (arrival.principal && streams_.exists(accepted)) runner.introduce(accepted, *arrival.principal);
 }
 
-void Connections::read(Runner& runner) {
+void Connections::read(Runner& runner, cli::Backlog& backlog) {
   for (const Arrival& arrival : std::exchange(arrivals_, {})) accept(runner, arrival);
   for (Input& input : inputs_) {
     const auto found = peers_.find(input.socket);
     if (found == peers_.end()) continue;
     found->second.undelivered_bytes = 0;
     batch_.push_back({input.kind, found->second.connection, std::move(input.bytes)});
+    backlog.count(batch_.back());
     watched_.push_back(input.socket);
     if (input.kind == EntryKind::reset) forget(input.socket);
   }

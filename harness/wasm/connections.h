@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/serve_backlog.h"
 #include "harness/core/runner/runner.h"
 #include "harness/wasm/imports.h"
 
@@ -27,6 +28,8 @@ class Connections {
   Connections(Streams& streams, std::size_t max_backlog_bytes)
       : streams_(streams), max_backlog_bytes_(max_backlog_bytes) {}
 
+  void set_max_backlog(std::size_t size_bytes) { max_backlog_bytes_ = size_bytes; }
+
   // --- what the sockets report, between turns ---
   void arrive(Arrival arrival);
   void receive(SocketId socket, EntryKind kind, Slice bytes);
@@ -35,7 +38,7 @@ class Connections {
   bool has_input() const { return !arrivals_.empty() || !inputs_.empty() || !drained_.empty(); }
 
   // --- the parts of a turn ---
-  void read(Runner& runner);
+  void read(Runner& runner, cli::Backlog& backlog);
   void take(std::vector<Output>& outputs);
   void write();
   void close_all();
@@ -59,7 +62,7 @@ class Connections {
   void forget(SocketId socket);
 
   Streams& streams_;
-  const std::size_t max_backlog_bytes_;
+  std::size_t max_backlog_bytes_;
   std::map<SocketId, Peer> peers_;
   std::map<ConnectionId, SocketId> sockets_;
   std::vector<Arrival> arrivals_;

@@ -77,6 +77,10 @@ WT_EXPORT(turn) double wt_turn() {
   return static_cast<double>(server->turn()) / kMillisecond_ns;
 }
 
+WT_EXPORT(begin_last_read) void wt_begin_last_read() {
+  server->connections().set_max_backlog(cli::kLastRead_bytes);
+}
+
 WT_EXPORT(stop) int wt_stop() {
   return server->stop();
 }

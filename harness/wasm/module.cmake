@@ -5,7 +5,7 @@ file(GLOB shared CONFIGURE_DEPENDS host/config/*.cc)
 list(FILTER shared EXCLUDE REGEX "/key_(sets|stores|types)[.]cc$")
 file(GLOB traffic CONFIGURE_DEPENDS check/traffic/*.cc)
 list(APPEND shared ${traffic} check/oracle/habits.cc check/oracle/roles.cc check/oracle/sides.cc check/client_warnings.cc)
-add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
+add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_backlog.cc cli/serve_data.cc cli/serve_messages.cc
             cli/periodic_save.cc cli/serve_resume.cc cli/version.cc host/gateway/principal_rules.cc
             host/system/bare_load_note.cc host/system/data_files.cc host/system/environment.cc host/system/files.cc host/system/ip_address.cc
             host/system/memory_sink.cc)

@@ -259,9 +259,23 @@ void Server::look(bool is_last) {
   if (arguments_.follow && backend_) std::fputs(backend_->core().new_lines(is_last).c_str(), stderr);
 }
 
+void Server::handle_last_requests() {
+  runner_->end_advance();
+  runner_->turn();  // It delivers what has come during that advance.
+  const std::int64_t deadline_ns = host_clock.monotonic_ns() + cli::kLongestDrain_ns;
+  while (host_clock.monotonic_ns() < deadline_ns) {
+    if (backlog_.needs_rules_removed()) executor()(cli::kRemoveRules);
+    const DurationNs step_ns = backlog_.next_drain_step_ns();
+    if (step_ns == 0 || !complete<Status>([&](auto done) { core_->advance(step_ns, false, done); }).ok())
+      break;
+  }
+}
+
 int Server::stop() {
   if (!is_ready_) return 0;
-  if (!arguments_.data.file.empty()) runner_->end_advance();
+  const bool saves_data = !arguments_.data.file.empty();
+  if (saves_data) handle_last_requests();
+  if (const std::string warning = backlog_.warning(saves_data); !warning.empty()) cli::complain(warning);
   const Status saved = data_.save(executor());
   runner_->finish();
   connections_.close_all();

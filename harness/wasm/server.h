@@ -52,6 +52,7 @@ class Server final : private Host {
   Result complete(Operation operation);
   ExecuteCommand executor();
   void announce();
+  void handle_last_requests();
   cluster::json::object addresses() const;
   std::string advertised_host() const;
   std::string client_warnings();
@@ -61,7 +62,7 @@ class Server final : private Host {
   StatusOr<ListenerAddress> open_listener(std::size_t index, const ListenerSpec& listener) override;
   bool set_listening(std::size_t index, bool listening) override;
   void run_calls() override;
-  void read_connections() override { connections_.read(*runner_); }
+  void read_connections() override { connections_.read(*runner_, backlog_); }
   void write_connections() override { connections_.write(); }
   void on_outputs(std::vector<Output>& outputs) override { connections_.take(outputs); }
   void on_finding() override { connections_.close_all(); }
@@ -71,6 +72,7 @@ class Server final : private Host {
   cli::ServedData data_;
   std::optional<cli::Resumption> resumption_;
   SimulatedCluster simulated_;
+  cli::Backlog backlog_{simulated_};
   DriverOptions sockets_;
   PrincipalRules principals_;
   Connections connections_;

@@ -367,11 +367,26 @@ class Data(Scratch):
 
 class LastInput(Scratch):
     COUNT = 500
+    HOLD = {"point": "kafka.produce.received", "action": "hold"}
+    DELAY = {**HOLD, "action": "delay", "delay_ms": 3_600_000}
+
+    def produce_request(self, acks=0):
+        raw = runpy.run_path(str(ROOT / "tests/interop/raw.py"))
+        return raw["frame"](0, 3, raw["produce_body"]("t", int(time.time() * 1000), acks=acks))
+
+    def warning_after(self, rule, requests, *flags):
+        """Stops a cluster once the rule has struck."""
+        with serve("--brokers", 1, "--topic", "t", *flags) as cluster, \
+                socket.create_connection(cluster.addresses["kafka"].rsplit(":", 1), TIMEOUT_S) as link:
+            cluster.call("/v1/rules", rule)
+            link.sendall(requests)
+            wait_until(lambda: cluster.call("/v1/rules")["rules"][0]["hits"])
+            self.assertEqual(cluster.stop(), 0)
+            return "".join(re.findall(r"stops before it has handled (.*?)\.", cluster.said()))
 
     @contextlib.contextmanager
     def records_left_unread(self, cluster, count=COUNT):
-        raw = runpy.run_path(str(ROOT / "tests/interop/raw.py"))
-        request = raw["frame"](0, 3, raw["produce_body"]("t", int(time.time() * 1000), acks=0))
+        request = self.produce_request()
         cluster.process.send_signal(signal.SIGSTOP)
         try:
             os.waitpid(cluster.process.pid, os.WUNTRACED)
@@ -395,16 +410,41 @@ class LastInput(Scratch):
             cluster.call("/v1/advance", {"ms": 1000})  # The new topic's leader needs time to serve.
             with self.records_left_unread(cluster, 5000):
                 cluster.process.terminate()
-            self.assertNotIn("not saved", cluster.said())
+            self.assertNotIn("may be lost", cluster.said())
         with serve(*flags) as cluster:
             self.assertEqual(cluster.call("/v1/topics/t/partitions/0")["hw"], 5000)
 
-    def test_a_stop_says_what_waits_behind_a_held_request(self):
-        with serve("--brokers", 1, "--topic", "t", "--data", self.folder / "data") as cluster:
-            cluster.call("/v1/rules", {"point": "kafka.produce.received", "action": "hold"})
-            with self.records_left_unread(cluster):
-                cluster.process.terminate()
-            self.assertRegex(cluster.said(), r"handled \d{5} bytes of requests on 1 connection\..* not saved")
+    def test_a_stop_counts_the_requests_that_it_drops(self):
+        for count, said in ((1, "1 Produce request"), (500, "500 Produce requests")):
+            with self.subTest(count):
+                self.assertEqual(self.warning_after({**self.DELAY, "nth": 3}, self.produce_request() * (2 + count),
+                                                    "--data", self.folder / str(count)), f"{said} on 1 connection")
+
+    def test_a_stop_counts_the_requests_that_were_left_in_the_socket(self):
+        request = self.produce_request()
+        count = 1_500_000 // len(request)
+        self.assertEqual(self.warning_after(self.DELAY, request * count, "--data", self.folder / "data"),
+                         f"{count} Produce requests on 1 connection")
+
+    def test_a_stop_without_data_counts_only_requests_that_get_no_response(self):
+        self.assertEqual(self.warning_after(self.HOLD, self.produce_request() * 3),
+                         "3 Produce requests on 1 connection")
+        self.assertEqual(self.warning_after(self.HOLD, self.produce_request(acks=1) * 3), "")
+
+    def test_a_stop_counts_neither_other_requests_nor_those_that_a_rule_has_dropped(self):
+        api_versions = bytes.fromhex("0000000a 0012 0000 00000001 0000")
+        for rule, requests in ((self.DELAY, api_versions * 3), ({"action": "drop_request"}, self.produce_request())):
+            with self.subTest(rule["action"]):
+                self.assertEqual(self.warning_after({**rule, "point": "kafka.request.received"}, requests,
+                                                    "--data", self.folder / rule["action"]), "")
+
+    def test_data_has_the_requests_that_a_rule_has_held_or_shortly_delayed(self):
+        for rule, count in ((self.HOLD, 3000), ({**self.DELAY, "delay_ms": 4000}, 1)):
+            with self.subTest(rule["action"]):
+                flags = ("--data", self.folder / rule["action"])
+                self.assertEqual(self.warning_after(rule, self.produce_request() * count, *flags), "")
+                with serve("--brokers", 1, *flags) as cluster:
+                    self.assertEqual(cluster.call("/v1/topics/t/partitions/0")["hw"], count)
 
     def test_a_recording_has_all_that_was_sent_before_the_command_exited(self):
         flags = ("--brokers", 1, "--topic", "t", "--record", "run.wtj", "--ready-file", "ready")

@@ -242,11 +242,13 @@ sys.stdout.buffer.write(raw.frame(0, 3, raw.produce_body('t', ${Date.now()}, ack
   const common = ['--brokers', '1', '--topic', 't'];
   const endings = [
     {words: ['--data', file('last.jsonl')], end: child => child.kill(), again: [...common, '--data', file('last.jsonl')]},
+    {words: ['--real-delays', '--data', file('slow.jsonl')], end: child => child.kill(), again: [...common, '--data', file('slow.jsonl')]},
     {words: ['--record', file('last.wtj'), '--ready-file', file('last.json'), '--', 'cat', file('last.json'), '-'],
      end: child => child.stdin.end(), again: ['--resume', file('last.wtj')]}];
   const counts = [];
   for (const {words, end, again} of endings) {
     const tank = await serve(t, [...common, ...words]);
+    await tank.http('POST', '/v1/advance', {ms: 1000});  // With real delays, the new topic's leader needs time to serve.
     tank.child.kill('SIGSTOP');
     try {
       const socket = (await connect(tank.port(1))).on('error', () => {});
@@ -260,7 +262,16 @@ sys.stdout.buffer.write(raw.frame(0, 3, raw.produce_body('t', ${Date.now()}, ack
     assert.equal(await tank.ended, 0);
     counts.push(kcat(await serve(t, again), '', '-C', '-e', '-q', '-t', 't', '-f', 'x').length);
   }
-  assert.deepEqual(counts, [COUNT, COUNT]);
+  assert.deepEqual(counts, [COUNT, COUNT, COUNT]);
+
+  const tank = await serve(t, [...common, '--data', file('held.jsonl')]);
+  await tank.http('POST', '/v1/rules', {point: 'kafka.produce.received', action: 'delay', delay_ms: 3_600_000});
+  const socket = (await connect(tank.port(1))).on('error', () => {});
+  t.after(() => socket.destroy());
+  socket.write(Buffer.concat(Array(3).fill(request)));
+  await until(async () => JSON.parse((await tank.http('GET', '/v1/rules')).text).rules[0].hits > 0);
+  assert.equal(await tank.stop(), 0);
+  assert.match(tank.errors, /stops before it has handled 3 Produce requests on 1 connection/);
 });
 
 test('only one run writes a recording', async t => {

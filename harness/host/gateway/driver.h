@@ -137,6 +137,10 @@ class Driver final : private Host {
   void admit_clients() {
     post([this] { holds_clients_ = false; });
   }
+  // Replaces DriverOptions::max_backlog_bytes.
+  void set_max_backlog(std::size_t size_bytes) {
+    post([this, size_bytes] { max_backlog_bytes_ = size_bytes; });
+  }
   StatusOr<bool> wait_until(std::function<bool()> condition, DurationNs timeout_ns);
 
   // True in a child of the process that made the driver. There is no thread and no socket there: calls answer
@@ -154,6 +158,10 @@ class Driver final : private Host {
   // Replaces the plugin. Call it before start() or on the driver's thread.
   void set_plugin(std::shared_ptr<DriverPlugin> plugin) { plugin_ = std::move(plugin); }
   DriverPlugin* plugin() const noexcept { return plugin_.get(); }
+  // The observer gets each input before the simulation does. Call it on the driver's thread.
+  void observe_inputs(std::function<void(const ConnectionInput&)> observer) {
+    input_observer_ = std::move(observer);
+  }
 
  private:
   // driver.cc: life and turns
@@ -201,6 +209,7 @@ class Driver final : private Host {
 
   const DriverOptions options_;
   bool holds_clients_ = options_.holds_clients;
+  std::size_t max_backlog_bytes_ = options_.max_backlog_bytes;
   const std::uint64_t forks_ = forks();
   WallClock& wall_;
   Kernel& kernel_;
@@ -237,6 +246,7 @@ class Driver final : private Host {
   DriverStats stats_;
   std::deque<TurnedAway> turned_away_;
   std::shared_ptr<DriverPlugin> plugin_;
+  std::function<void(const ConnectionInput&)> input_observer_;
 };
 
 }  // namespace wt::harness

@@ -165,6 +165,7 @@ void Driver::give_inputs() {
   std::erase_if(inputs_, [this](const ConnectionInput& input) {
     const auto found = connections_.find(input.connection);
     if (found == connections_.end()) return true;  // dropped meanwhile
+    if (input_observer_) input_observer_(input);
     if (input.kind == EntryKind::bytes) touched_.push_back(found->second.get());
     if (input.kind == EntryKind::reset) drop(*found->second, true);
     return false;
@@ -327,7 +328,7 @@ void Driver::unblock() {
 // Stops reading from clients that are ahead of the simulation, and goes on when it has caught up.
 void Driver::check_backlogs() {
   const auto is_ahead = [this](const Connection* connection) {
-    return streams_.external_backlog(connection->id()) > options_.max_backlog_bytes;
+    return streams_.external_backlog(connection->id()) > max_backlog_bytes_;
   };
   if (paused_.empty() && std::none_of(touched_.begin(), touched_.end(), is_ahead)) return touched_.clear();
   touched_.insert(touched_.end(), paused_.begin(), paused_.end());

@@ -106,6 +106,9 @@ class Engine {
    */
   start(opened) { this.#input(() => this.#exports.start(this.#put(JSON.stringify(opened)))); }
 
+  /** Has the sockets read on, although the cluster is far behind their clients. */
+  beginLastRead() { this.#input(() => this.#exports.begin_last_read()); }
+
   /** Ends a cluster and completes its recording. The event `exit` follows. */
   stop() { this.#guarded(() => this.exit(this.#exports.stop())); }
 

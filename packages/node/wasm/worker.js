@@ -124,6 +124,7 @@ async function serve(wanted) {
 // A producer with acks=0 can exit long before its records are read. The time limit is for a client that keeps sending.
 async function readLastInput() {
   const deadline = performance.now() + LONGEST_LAST_READ_MS;
+  engine.beginLastRead();
   for (let before = -1; before !== engine.inputCount && performance.now() < deadline;) {
     before = engine.inputCount;
     // Node polls the sockets between two turns.
