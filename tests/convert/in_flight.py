@@ -43,6 +43,16 @@ def produce_in_a_short_pause():
     produce(pause_ms=500)
 
 
+def produce_at_a_cut_off_leader():
+    shop = Producer(settings(client_id="shop", request_timeout_ms=1000))
+    leader = leader_of("orders")
+    call("commands/clog", **{"from": f"broker-{leader}", "to": "object-store"})
+    shop.produce("orders", "jam")
+    shop.poll(3.5)
+    call("commands/crash_broker", broker=leader)
+    assert shop.flush(60) == 0
+
+
 def commit():
     write("a")
     mail = member("mail", session_timeout_ms=10_000)

@@ -30,6 +30,10 @@ class InFlight(Conversions):
                 self.assert_in_order(text, "pause_broker", '"jam"', "resume_broker",
                                      'kind: "storage_fence" } expect { incident { topic: "orders"')
 
+    def test_keeps_a_write_that_times_out_at_a_cut_off_leader(self):
+        self.assert_in_order(self.scenario_of("produce_at_a_cut_off_leader"), "clog", '"jam"', "REQUEST_TIMED_OUT",
+                             "crash_broker")
+
     def test_keeps_the_names_of_consumers_and_whole_batches(self):
         text = self.scenario_of("mixed_keys")
         self.assert_in_order(text, 'name: "Failover-b" pulsar_consumer', 'name: "Shared-a" pulsar_consumer')

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
+#include "harness/replay/convert/needed_faults.h"
 #include "sim/cluster/commands/command.h"
 
 namespace wt::harness::convert {
@@ -101,6 +103,8 @@ void RunIncidents::on_call_refused(const events::CallRefused& refused) {
 
 void RunIncidents::on_command_start(const events::CommandStart& start) {
   if (start.command.has(cluster::commands::Trait::resets)) collect();
+  if (is_fault_command(start.command.name))
+    first_fault_ns_ = std::min(first_fault_ns_, cluster_.kernel().now());
 }
 
 Incidents RunIncidents::finish() {
@@ -110,11 +114,13 @@ Incidents RunIncidents::finish() {
 
 void RunIncidents::collect() {
   const cluster::FoundIncidents found = cluster_.incidents().find({});
-  const auto fault = std::ranges::find_if(found.entries, [](const auto& one) {
-    return one.incident.kind == IncidentKind::fault || one.incident.kind == IncidentKind::leader_change;
-  });
+  TimeNs first_fault_ns = std::exchange(first_fault_ns_, kNever_ns);
   for (const auto& [incident, occurrences] : found.entries) {
-    const bool is_early = fault == found.entries.end() || occurrences.last_ns < fault->occurrences.first_ns;
+    if (incident.kind == IncidentKind::fault || incident.kind == IncidentKind::leader_change)
+      first_fault_ns = std::min(first_fault_ns, occurrences.first_ns);
+  }
+  for (const auto& [incident, occurrences] : found.entries) {
+    const bool is_early = occurrences.last_ns < first_fault_ns;
     incidents_.push_back({.incident = incident,
                           .is_routine = incident.kind == IncidentKind::refusal && is_early &&
                                         !final_errors_.contains(incident.error)});
@@ -135,7 +141,7 @@ IncidentDifferences compare_incidents(const Incidents& recorded, const Incidents
     if (lacking <= 0) continue;
     const std::string text = incident_text(group.back().incident, lacking);
     if (group.back().is_routine) {
-      out.harmless.push_back("The scenario lacks this routine refusal, which no fault has caused: " + text +
+      out.harmless.push_back("The scenario lacks this routine refusal, which came before any fault: " + text +
                              ".");
     } else {
       // dropped_faults() judges faults, because the order of the steps expresses some.

@@ -35,6 +35,7 @@ class RunIncidents final : public Observer {
   cluster::Cluster& cluster_;
   Incidents incidents_;
   std::set<std::string> final_errors_;
+  TimeNs first_fault_ns_ = kNever_ns;  // That of a command since the last reset.
   Observation observation_{cluster_.kernel().observers(), *this};
 };
 

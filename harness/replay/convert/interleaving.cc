@@ -34,17 +34,20 @@ std::map<std::size_t, Moment> postponed_exchanges(const Wire& wire) {
   const auto connection_of = [&wire](const Exchange& one) {
     return wire.links[one.link].first_of_connection;
   };
+  const auto end_of = [](const Exchange& one) { return one.response ? one.ended : *one.appended; };
   std::map<std::uint64_t, const Exchange*> stored;  // by their ends
   for (const Exchange& one : wire.exchanges) {
-    if (!one.log.first.empty() && one.response && one.error.empty()) stored[one.ended.sequence] = &one;
+    if (!one.log.first.empty() && (one.response ? one.error.empty() : one.appended.has_value()))
+      stored[end_of(one).sequence] = &one;
   }
   std::map<const Exchange*, Moment> overtaken;
   std::map<Place, const Exchange*> latest;
-  for (const auto& [end, write] : stored) {
+  for (const auto& [sequence, write] : stored) {
     const Exchange* const before = std::exchange(latest[write->log], write);
-    if (before != nullptr && connection_of(*before) != connection_of(*write) &&
-        before->ended.sequence > write->asked.sequence && before->ended.time_ns == write->read_ns)
-      overtaken[write] = before->ended;
+    if (before == nullptr || connection_of(*before) == connection_of(*write)) continue;
+    if (const Moment end = end_of(*before);
+        end.sequence > write->asked.sequence && end.time_ns == write->read_ns)
+      overtaken[write] = end;
   }
   // A connection keeps its order.
   std::map<std::size_t, Moment> postponed;

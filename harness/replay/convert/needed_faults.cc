@@ -35,7 +35,7 @@ bool concerns_records(const Trouble& trouble) {
 // Faults of one sort are removed together, because a problem may need several. It is empty for other steps.
 std::string sort_of_fault(const Step& step) {
   if (step.name.starts_with(kGatheringStep)) return "";
-  if (std::ranges::count(kFaultCommands, step.word()) > 0) return step.word();
+  if (is_fault_command(step.word())) return step.word();
   std::string sort;
   for (const char* const field : {"point", "action", "api", "command", "error", "topic"})
     sort += text_at(step.call, field) + " ";
@@ -97,6 +97,10 @@ void relax_other_steps(Scenario& scenario, const std::vector<Trouble>& troubles)
 }
 
 }  // namespace
+
+bool is_fault_command(std::string_view word) {
+  return std::ranges::count(kFaultCommands, word) > 0;
+}
 
 bool passes_without_cause(const Conversion& conversion, const Transcript& transcript) {
   std::set<std::string> sorts;

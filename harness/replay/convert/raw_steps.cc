@@ -168,16 +168,26 @@ class RawWriter {
       events_.push_back({exchange.ended, Event::Kind::end, index});
     }
   }
+  // A client that has left stays for its postponed commands.
+  void list_closings() {
+    std::map<std::size_t, Moment> last_asks;  // by client
+    for (const Event& event : events_) {
+      if (event.kind == Event::Kind::ask && fidelity_ == Fidelity::serial_writes)
+        last_asks[client_of(wire_.exchanges[event.index].link)] = event.at;
+    }
+    for (std::size_t index = 0; index < wire_.links.size(); ++index) {
+      if (const auto& closed = wire_.links[index].closed)
+        events_.push_back(
+            {std::ranges::max(*closed, last_asks[index], {}, &Moment::sequence), Event::Kind::close, index});
+    }
+  }
   void list_events() {
     for (const Action& action : transcript_.actions) {
       if (stays(action))
         events_.push_back({{action.sequence, action.begin_ns}, Event::Kind::action, 0, &action});
     }
     list_exchanges();
-    for (std::size_t index = 0; index < wire_.links.size(); ++index) {
-      if (const auto& closed = wire_.links[index].closed)
-        events_.push_back({*closed, Event::Kind::close, index});
-    }
+    list_closings();
     for (std::size_t index = 0; index < wire_.hits.size(); ++index) {
       if (!wire_.hits[index].exchange) events_.push_back({wire_.hits[index].at, Event::Kind::hit, index});
     }

@@ -41,9 +41,10 @@ struct Exchange {
   std::optional<json::object> response{};  // Only one that has left the broker counts.
   std::string error{};
   Moment asked{};
-  Moment ended{};           // The response has come, or the client has stopped waiting for it.
-  Place log{};              // It is set for a write.
-  std::uint64_t batch = 0;  // So many batches of inputs had come when the broker read it.
+  Moment ended{};                    // The response has come, or the client has stopped waiting for it.
+  std::optional<Moment> appended{};  // That of a SEND tells its place in the log even without a receipt.
+  Place log{};                       // It is set for a write.
+  std::uint64_t batch = 0;           // So many batches of inputs had come when the broker read it.
   TimeNs read_ns = 0;
   std::uint64_t step = 0;                // The broker has read it then, and in this step of the kernel.
   std::optional<Moment> before_pause{};  // It is set if the request has waited for the end of that pause.

@@ -253,6 +253,21 @@ void WireTap::on_pulsar_arrival(const events::PulsarArrival& event) {
        .awaited = fields.has_response() ? "response" : "",
        .log = fields.type == pulsar::CommandType::send ? Place(subject.topic, std::max(subject.partition, 0))
                                                        : Place()});
+  if (fields.type != pulsar::CommandType::send) return;
+  const Exchange& send = wire_.exchanges.back();
+  const json::value& metadata = member(send.body, "metadata");
+  unappended_[{send.log, text_at(metadata, "producerName"),
+               number_at<std::uint64_t>(metadata, "sequenceId")}] = *arriving_;
+}
+
+void WireTap::on_append(const events::Append& event) {
+  if (unappended_.empty() || event.entry.header.kind != formats::PayloadKind::kPulsarEntry) return;
+  const auto entry = formats::read_pulsar_payload(event.entry.payload);
+  if (!entry.ok()) return;
+  const Place log(event.leader.identity().topic, event.leader.identity().index);
+  if (const auto send =
+          unappended_.extract({log, entry->metadata.producer_name, entry->metadata.sequence_id}))
+    wire_.exchanges[send.mapped()].appended = moment();
 }
 
 void WireTap::on_pulsar_response(const events::PulsarResponse& event) {

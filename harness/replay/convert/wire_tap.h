@@ -5,12 +5,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "harness/core/messaging/pulsar_commands.h"
 #include "harness/replay/convert/arrivals.h"
 #include "harness/replay/convert/draft.h"
 #include "harness/replay/convert/request_bodies.h"
 #include "harness/replay/convert/wire.h"
+#include "sim/broker/events.h"
 #include "sim/network/events.h"
 
 namespace wt::harness::convert {
@@ -25,6 +27,7 @@ class WireTap final : public Observer {
   void on_kafka_response(const events::KafkaResponse& event) override;
   void on_pulsar_arrival(const events::PulsarArrival& event) override;
   void on_pulsar_response(const events::PulsarResponse& event) override;
+  void on_append(const events::Append& event) override;
   void on_fault_hit(const events::FaultHit& event) override;
   void on_connection_end(const events::ConnectionEnd& end) override;
   void on_input(const Entry& input);
@@ -59,6 +62,8 @@ class WireTap final : public Observer {
   std::optional<std::size_t> answering_;    // The same for the latest one whose response is ready.
   std::optional<std::size_t> working_;      // The latest one that may have changed something.
   std::map<RuleId, std::uint64_t> passes_;  // Those of each rule before `working_`.
+  // The latest SEND of each partition, producer name and sequence id that is not appended yet.
+  std::map<std::tuple<Place, std::string, std::uint64_t>, std::size_t> unappended_;
   controller::ImagePtr image_;
   std::set<Uuid> topic_ids_;
   std::uint64_t batches_ = 0;
