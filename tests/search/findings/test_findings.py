@@ -1,10 +1,13 @@
 """The names and classes of steps, the report of a finding, and what keeps it as a regression test."""
+import base64
+import gzip
 import json
 import os
 import platform
 import re
 import shlex
 import shutil
+import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -76,6 +79,18 @@ class Report(Search):
             code=5))
         self.assertIn("packed lacks {orderId 102, …}", report)
         self.assertIn("The first affected stage is stage, which writes packed. Later stages differ in output.", report)
+
+    def test_its_page_leaves_out_what_also_holds_without_faults(self):
+        def diagnosis_in(page):
+            return str(json.loads(gzip.decompress(base64.b64decode(
+                re.search(r'id="run">([^<]*)', page.read_text())[1])))["diagnosis"])
+
+        self.explore("--service", python("-m", "stage", "input", "output"), "--service", python("-m", "monitor"),
+                     "--repeats", "0", *only("kill before Produce output by rdkafka #2"), code=5)
+        whole = self.outside / "whole.html"
+        subprocess.run([PROGRAM, "report", self.found / "lost.wtj", "-o", whole], check=True, capture_output=True)
+        self.assertIn("The group monitor has made no progress", diagnosis_in(whole))
+        self.assertNotIn("monitor", diagnosis_in(self.found / "lost.html"))
 
 
 class Repeat(Search):
