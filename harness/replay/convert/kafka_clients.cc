@@ -59,8 +59,9 @@ class KafkaClients final : public Observer {
     Request& request = requests_[connection] = Request(kafka::seen_request(event.request));
     if (survivors_.take_request(request, body)) return;
     for (const messaging::Lookup& lookup : messaging::lookups_in(body)) {
-      if (lookup.timestamp >= 0 || lookup.timestamp == messaging::Lookup::kMaxTimestamp)
-        draft_.see_lookup_by_time();
+      if (lookup.timestamp < 0 && lookup.timestamp != messaging::Lookup::kMaxTimestamp) continue;
+      draft_.see_lookup_by_time();
+      draft_.note_untranslated("Lookups of offsets by time are left out.");
     }
     if (const auto* produce = body.get<kafka::ProduceRequest>()) {
       begin_sends(request, messaging::sends_in(body, names()), produce->acks);

@@ -147,7 +147,9 @@ def record_traffic(program: str, recording: str, records: int, *, looks_up_time:
     fetch = struct.pack(">iiiib", -1, 0, 1, 1 << 20, 0) + orders
     commit = text_field("billing") + struct.pack(">ihq", -1, 0, -1) + orders
     with serving(program, "--brokers", "1", "--topic", "orders", "--record", recording) as (_, addresses):
-        post(addresses, "/v1/rules", {"point": "kafka.request.received", "api": "Produce", "every": 100,
+        # Raw steps repeat a duplicate even without its fault, so `convert` would prefer simulated clients.
+        struck = "OffsetCommit" if looks_up_time else "Produce"
+        post(addresses, "/v1/rules", {"point": "kafka.request.received", "api": struck, "every": 100,
                                       "action": "answer_after", "error": "REQUEST_TIMED_OUT"})
         host, port = addresses["kafka"].split(":")
         with socket.create_connection((host, int(port))) as peer, peer.makefile("rb") as responses:
