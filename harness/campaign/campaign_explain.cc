@@ -14,6 +14,7 @@
 #include "harness/core/journal/paths.h"
 #include "harness/core/report/run_report.h"
 #include "harness/core/text/text.h"
+#include "harness/core/timeline/delivery_lines.h"
 #include "harness/core/timeline/event.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/host/session/recording_snapshot.h"
@@ -117,7 +118,8 @@ std::string timeline_of_recording(const std::string& path, const std::vector<Pro
   if (!report.ok()) return "There is no timeline: " + std::string(wt::message_of(report.status())) + "\n";
   std::vector<std::string> lines = absl::StrSplit(report->text, '\n', absl::SkipEmpty());
   insert_events(events, journal->head().epoch_ns, lines);
-  std::string text = report->diagnosis + "what happened, in seconds since the cluster began:\n" +
+  std::string text = report->diagnosis + wt::harness::deliveries_text(report->deliveries) +
+                     "what happened, in seconds since the cluster began:\n" +
                      abridged_timeline(lines, fault_count + kMostRulesOfProgram) + report->folded;
   if (!report->problem.empty()) absl::StrAppend(&text, "The timeline ends early: ", report->problem, "\n");
   return text;

@@ -6,6 +6,7 @@
 #include "harness/core/report/run_report.h"
 #include "harness/core/simulation/replay_session.h"
 #include "harness/core/text/text.h"
+#include "harness/core/timeline/delivery_lines.h"
 #include "harness/host/system/data_files.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -131,7 +132,7 @@ int tell_story(const std::string& file) {
   std::fputs(told->text.c_str(), stdout);
   std::fflush(stdout);
   // Scripts search and count the lines of standard output, so that has only events.
-  std::fputs(told->diagnosis.c_str(), stderr);
+  std::fputs((told->diagnosis + deliveries_text(told->deliveries)).c_str(), stderr);
   return say_problem(*told);
 }
 

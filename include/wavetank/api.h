@@ -1544,6 +1544,18 @@ struct GetIncidentsRequest {
   }
 };
 
+struct GetDeliveriesRequest {
+  // Only this group, subscription or lone consumer.
+  std::optional<std::string> reader{};
+  // Only this topic.
+  std::optional<std::string> topic{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("reader", self.reader);
+    visit("topic", self.topic);
+  }
+};
+
 struct GetAclsRequest {
   // The greatest number of items to return. The default is 1000.
   std::optional<std::int64_t> limit{};
@@ -3262,6 +3274,130 @@ struct IncidentList {
   }
 };
 
+struct PositionRange {
+  // The first offset, or for a subscription the first entry.
+  std::int64_t first{};
+  // The last one, which belongs to the range.
+  std::int64_t last{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("first", self.first);
+    visit("last", self.last);
+  }
+};
+
+struct RepeatedRange {
+  // The first offset, or for a subscription the first entry.
+  std::int64_t first{};
+  // The last one, which belongs to the range.
+  std::int64_t last{};
+  // How often each was delivered, which is at least 2.
+  std::int64_t times{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("first", self.first);
+    visit("last", self.last);
+    visit("times", self.times);
+  }
+};
+
+struct PartitionHolder {
+  // The client id of the member, or the name of a Pulsar consumer.
+  std::string name{};
+  // The virtual time since 1970 of its last fetch or Pulsar flow, or -1 if none is known.
+  std::int64_t last_fetch_ns{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("name", self.name);
+    visit("last_fetch_ns", self.last_fetch_ns);
+  }
+};
+
+struct ReaderState {
+  // One of `group`, `consumer`, `share_group` and `subscription`.
+  std::string kind{};
+  // The name of the group or subscription, or the client id of a lone consumer.
+  std::string reader{};
+  // The topic.
+  std::string topic{};
+  // The index of the partition.
+  std::int32_t partition{};
+  // The offset or entry at which it began, or -1 if it has never fetched.
+  std::int64_t start{};
+  // What it has received at least once.
+  std::vector<PositionRange> delivered{};
+  // What it has received more than once.
+  std::vector<RepeatedRange> repeated{};
+  // What was stored before its start, or what it has jumped over, and has not received.
+  std::vector<PositionRange> skipped{};
+  // What it has received, but neither committed nor acknowledged.
+  std::vector<PositionRange> unacknowledged{};
+  // What a group or a lone consumer could fetch next.
+  std::vector<PositionRange> waiting{};
+  // The members or consumers that have the partition now.
+  std::vector<PartitionHolder> holders{};
+  // It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
+  // asked. The lists may then lack ranges.
+  bool complete{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("kind", self.kind);
+    visit("reader", self.reader);
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+    visit("start", self.start);
+    visit("delivered", self.delivered);
+    visit("repeated", self.repeated);
+    visit("skipped", self.skipped);
+    visit("unacknowledged", self.unacknowledged);
+    visit("waiting", self.waiting);
+    visit("holders", self.holders);
+    visit("complete", self.complete);
+  }
+};
+
+struct SplitKey {
+  // One of `group`, `consumer`, `share_group` and `subscription`.
+  std::string kind{};
+  // The name of the group or subscription, or the client id of a lone consumer.
+  std::string reader{};
+  // The topic.
+  std::string topic{};
+  // The key, if it is UTF-8.
+  std::optional<std::string> key{};
+  // Any other key, in base64.
+  std::optional<std::string> key_base64{};
+  // The client ids or Pulsar consumers that have received it.
+  std::vector<std::string> consumers{};
+  // The partitions from which it came.
+  std::vector<std::int32_t> partitions{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("kind", self.kind);
+    visit("reader", self.reader);
+    visit("topic", self.topic);
+    visit("key", self.key);
+    visit("key_base64", self.key_base64);
+    visit("consumers", self.consumers);
+    visit("partitions", self.partitions);
+  }
+};
+
+struct DeliveryAccount {
+  // One entry for each reader and partition, ordered by topic and partition.
+  std::vector<ReaderState> readers{};
+  // For each reader and topic, at most one example of a key that went to several consumers or partitions.
+  std::vector<SplitKey> split_keys{};
+  // How many entries of any reader were dropped, because the account keeps 10,000.
+  std::int64_t dropped{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("readers", self.readers);
+    visit("split_keys", self.split_keys);
+    visit("dropped", self.dropped);
+  }
+};
+
 struct AclState {
   // The principal, such as `User:alice`.
   std::string principal{};
@@ -3903,6 +4039,10 @@ class Client {
   // last reset.
   IncidentList get_incidents(const GetIncidentsRequest& fields = {}) const {
     return detail::call<IncidentList>(*cluster_, "get", "incidents", fields);
+  }
+  // Says what each group, consumer and subscription has received of each partition since the last reset.
+  DeliveryAccount get_deliveries(const GetDeliveriesRequest& fields = {}) const {
+    return detail::call<DeliveryAccount>(*cluster_, "get", "deliveries", fields);
   }
   // Lists the ACLs in the cluster's metadata.
   AclList get_acls(const GetAclsRequest& fields = {}) const {

@@ -990,6 +990,13 @@ export interface GetIncidentsRequest {
   client_id?: string;
 }
 
+export interface GetDeliveriesRequest {
+  /** Only this group, subscription or lone consumer. */
+  reader?: string;
+  /** Only this topic. */
+  topic?: string;
+}
+
 export interface GetAclsRequest {
   /** The greatest number of items to return. The default is 1000. */
   limit?: number;
@@ -2202,6 +2209,85 @@ export interface IncidentList {
   dropped: number;
 }
 
+export interface PositionRange {
+  /** The first offset, or for a subscription the first entry. */
+  first: number;
+  /** The last one, which belongs to the range. */
+  last: number;
+}
+
+export interface RepeatedRange {
+  /** The first offset, or for a subscription the first entry. */
+  first: number;
+  /** The last one, which belongs to the range. */
+  last: number;
+  /** How often each was delivered, which is at least 2. */
+  times: number;
+}
+
+export interface PartitionHolder {
+  /** The client id of the member, or the name of a Pulsar consumer. */
+  name: string;
+  /** The virtual time since 1970 of its last fetch or Pulsar flow, or -1 if none is known. */
+  last_fetch_ns: number;
+}
+
+export interface ReaderState {
+  /** One of `group`, `consumer`, `share_group` and `subscription`. */
+  kind: string;
+  /** The name of the group or subscription, or the client id of a lone consumer. */
+  reader: string;
+  /** The topic. */
+  topic: string;
+  /** The index of the partition. */
+  partition: number;
+  /** The offset or entry at which it began, or -1 if it has never fetched. */
+  start: number;
+  /** What it has received at least once. */
+  delivered: Array<PositionRange>;
+  /** What it has received more than once. */
+  repeated: Array<RepeatedRange>;
+  /** What was stored before its start, or what it has jumped over, and has not received. */
+  skipped: Array<PositionRange>;
+  /** What it has received, but neither committed nor acknowledged. */
+  unacknowledged: Array<PositionRange>;
+  /** What a group or a lone consumer could fetch next. */
+  waiting: Array<PositionRange>;
+  /** The members or consumers that have the partition now. */
+  holders: Array<PartitionHolder>;
+  /**
+   * It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
+   * asked. The lists may then lack ranges.
+   */
+  complete: boolean;
+}
+
+export interface SplitKey {
+  /** One of `group`, `consumer`, `share_group` and `subscription`. */
+  kind: string;
+  /** The name of the group or subscription, or the client id of a lone consumer. */
+  reader: string;
+  /** The topic. */
+  topic: string;
+  /** The key, if it is UTF-8. */
+  key?: string;
+  /** Any other key, in base64. */
+  key_base64?: string;
+  /** The client ids or Pulsar consumers that have received it. */
+  consumers: Array<string>;
+  /** The partitions from which it came. */
+  partitions: Array<number>;
+}
+
+export interface DeliveryAccount {
+  /** One entry for each reader and partition, ordered by topic and partition. */
+  readers: Array<ReaderState>;
+  /** For each reader and topic, at most one example of a key that went to several consumers or partitions. */
+  split_keys: Array<SplitKey>;
+  /** How many entries of any reader were dropped, because the account keeps 10,000. */
+  dropped: number;
+}
+
 export interface AclState {
   /** The principal, such as `User:alice`. */
   principal: string;
@@ -2430,6 +2516,8 @@ export interface LiveView {
   links: Array<CutLink>;
   /** What is wrong with the cluster. It is empty for a healthy one. */
   diagnosis: Array<Trouble>;
+  /** The account of deliveries as the page shows it, in words that may change between releases. */
+  deliveries: Array<string>;
 }
 
 export interface FlushedRecording {
@@ -2685,6 +2773,8 @@ export class Api {
    * last reset.
    */
   getIncidents(request?: GetIncidentsRequest): Promise<IncidentList>;
+  /** Says what each group, consumer and subscription has received of each partition since the last reset. */
+  getDeliveries(request?: GetDeliveriesRequest): Promise<DeliveryAccount>;
   /** Lists the ACLs in the cluster's metadata. */
   getAcls(request?: GetAclsRequest): Promise<AclList>;
   /** Lists the client quotas in the cluster's metadata. */

@@ -115,6 +115,7 @@ class Api {
   async getFinding() { return this.#call('get_finding', {}); }
   async getWarnings() { return this.#call('get_warnings', {}); }
   async getIncidents(request = {}) { return this.#call('get_incidents', request); }
+  async getDeliveries(request = {}) { return this.#call('get_deliveries', request); }
   async getAcls(request = {}) { return this.#call('get_acls', request); }
   async getQuotas(request = {}) { return this.#call('get_quotas', request); }
   async reset() { await this.#call('reset', {}); }

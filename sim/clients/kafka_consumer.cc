@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/clients/events.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
@@ -45,6 +46,7 @@ KafkaConsumer::KafkaConsumer(Process& process, const Surroundings& surroundings,
       client_(process, surroundings, options.member.client_id, options.request_timeout_ns),
       options_(options),
       history_(history) {
+  observe(process, events::KafkaConsumerStart{options.member.client_id});
   if (options.member.topics.empty()) return;
   member_ = std::make_unique<GroupMember>(process, surroundings, options.member);
   process.spawn(member_->run());
@@ -174,6 +176,9 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
   }
   const std::size_t first = out.size();
   const std::int64_t next = take(partition, data, most, out);
+  observe(process_,
+          events::KafkaPoll{options_.member.client_id, options_.member.group, options_.read_committed,
+                            partition.first, partition.second, wanted.fetch_offset, next});
   if (out.size() > first) out[first].fetch_offset = wanted.fetch_offset;
   if (next != wanted.fetch_offset) witness = {wanted.current_leader_epoch};
   const bool redirected = data.preferred_read_replica >= 0;

@@ -7,6 +7,7 @@
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
+#include "sim/cluster/deliveries/watch.h"
 #include "sim/cluster/incident_watch.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/replication.h"
@@ -126,6 +127,7 @@ Cluster::Cluster(const ClusterOptions& options)
       [this] { return fold64(metadata_.digest(), static_cast<std::uint64_t>(metadata_log_.end_offset())); });
   kernel_.add_check([this] { invariants_.check(); });
   incidents_ = std::make_unique<IncidentWatch>(*this);
+  delivery_watch_ = std::make_unique<deliveries::Watch>(*this);
 }
 
 Cluster::~Cluster() = default;

@@ -42,6 +42,9 @@ class Subjects;
 
 namespace wt::cluster {
 
+namespace deliveries {
+class Watch;
+}
 class Controllers;
 class IncidentList;
 class IncidentWatch;
@@ -204,6 +207,7 @@ class Cluster {
   // Ids of all groups whose coordinators are there, ascending.
   std::vector<std::string> groups() const;
   const IncidentList& incidents() const noexcept;
+  const deliveries::Watch& delivery_watch() const noexcept { return *delivery_watch_; }
   broker::Border& border() const noexcept { return *border_; }
   // What the controller knows, or what its log holds while no controller is active.
   controller::ImagePtr image() const;
@@ -274,6 +278,7 @@ class Cluster {
   std::shared_ptr<Replication> replication_;
   Invariants invariants_{*this, metadata_log_};
   std::unique_ptr<IncidentWatch> incidents_;
+  std::unique_ptr<deliveries::Watch> delivery_watch_;
 
   NodeId outside_ = 0;
   NodeId metadata_node_ = 0;

@@ -20,8 +20,11 @@ SubscriptionView view_of(pulsar::Subscription& subscription, std::int32_t partit
   view.next_unacked = subscription.cursor().acks().mark();
   view.backlog = subscription.backlog();
   view.delayed = static_cast<std::int64_t>(subscription.delayed());
+  view.acknowledged = subscription.cursor().acks().ranges();
+  const std::optional<pulsar::ConsumerKey> active = subscription.active();
   for (const auto& consumer : subscription.consumers()) {
-    view.consumers.push_back({consumer->candidate.name, consumer->permits, consumer->held_messages});
+    view.consumers.push_back({consumer->candidate.name, consumer->permits, consumer->held_messages,
+                              active && *active != consumer->candidate.key, consumer->last.flow_ns});
     view.unacked += consumer->held_messages;
   }
   return view;
@@ -40,6 +43,7 @@ void add_durable(Cluster& cluster, const stream::PartitionKey& key, std::int64_t
     view.type = "None";
     view.next_unacked = record->acks.mark();
     view.backlog = record->acks.unacked_before(end);
+    view.acknowledged = record->acks.ranges();
   }
 }
 

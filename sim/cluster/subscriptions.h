@@ -1,6 +1,7 @@
 // Looking at the subscriptions of Pulsar clients.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +17,8 @@ struct SubscriptionView {
     std::string name;
     std::int64_t permits = 0;
     std::int64_t unacked = 0;  // messages that it holds; known where several share the subscription
+    bool is_standby = false;
+    TimeNs flow_ns = 0;  // when it last asked for messages, or 0
   };
   std::string name;
   std::int32_t partition = 0;
@@ -26,6 +29,8 @@ struct SubscriptionView {
   std::int64_t unacked = 0;       // messages that are with consumers
   std::int64_t delayed = 0;       // messages that wait for their time
   std::vector<Consumer> consumers;
+  std::map<std::int64_t, std::int64_t>
+      acknowledged;  // behind `next_unacked`, from the first entry to the end
 };
 
 // By partition and name. Where nobody has asked the leader for the topic yet, what is durable of them.

@@ -9,8 +9,9 @@
 #include "sim/kernel/events.h"
 
 namespace wt::broker {
+class Partition;
 struct PartitionIdentity;
-}
+}  // namespace wt::broker
 namespace wt::kafka {
 class TransactionShard;
 enum class GroupKind : std::uint8_t;
@@ -84,6 +85,9 @@ struct FetchedRange {
   std::int64_t offset = 0;
   std::int64_t end = 0;
   bool is_out_of_range = false;
+  bool is_in_response = true;  // A fetch session leaves out the partitions without news.
+  std::int32_t correlation_id = 0;
+  const broker::Partition* log = nullptr;
 };
 
 // An OffsetFetch returns this committed offset, or -1.

@@ -86,6 +86,8 @@ WT_EVENT(PulsarSchemaChange, on_pulsar_schema_change)
 // clients
 WT_EVENT(KafkaSend, on_kafka_send)
 WT_EVENT(PulsarSend, on_pulsar_send)
+WT_EVENT(KafkaConsumerStart, on_kafka_consumer_start)
+WT_EVENT(KafkaPoll, on_kafka_poll)
 // cluster
 WT_EVENT(CommandStart, on_command_start)
 WT_EVENT(OperationEnd, on_operation_end)

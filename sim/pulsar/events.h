@@ -9,6 +9,9 @@
 #include "sim/broker/events.h"
 #include "sim/formats/slice.h"
 
+namespace wt::formats {
+struct PulsarView;
+}
 namespace wt::pulsar {
 class Subscription;
 enum class TxnStatus : std::int32_t;
@@ -181,6 +184,8 @@ struct Dispatch {
   std::uint32_t redeliveries = 0;
   std::uint64_t consumer_key = 0;
   std::string_view consumer;
+  const formats::PulsarView& view;
+  std::int32_t messages = 0;  // Those of the batch that are acknowledged already do not count.
 };
 
 // --- transactions, compaction and schemas ---

@@ -139,8 +139,13 @@ def check_opened_later(tank, page, sentences):
 def check_failure_texts(tank, sentences):
     """The fixtures of all languages print these two responses."""
     for text in (tank.story(), tank.api.wait_for_state(group="shipping", lag=0, timeout_ms=1).report):
-        assert text.startswith("diagnosis:\n"), text
+        assert text.startswith("diagnosis:\n") and "\ndeliveries:\n" in text, text
         assert [len(re.findall(sentence, text)) for sentence in sentences] == [1] * len(sentences), text
+
+
+def check_deliveries(page):
+    page.eventually("/subscription mailer, mails-0: .* has not acknowledged entries 0 to 3/.test(deliveries.textContent)")
+    assert page.run("deliveries.checkVisibility()")
 
 
 def check_latest_records(page):
@@ -170,12 +175,14 @@ if __name__ == "__main__":
                 on_first_screen(browser, "#diagnosis li", expected[-1])
             check_opened_later(cluster, browser, expected)
             check_failure_texts(cluster, expected)
+            check_deliveries(browser)
             check_latest_records(browser)
             browser.open("about:blank")
         subprocess.run([clients.PROGRAM, "report", recording, "-o", report], check=True)
         browser.open("file://" + report)
         for text in expected:
             on_first_screen(browser, "#diagnosis li", text)
+        check_deliveries(browser)
         picture(browser, "report")
         check_lost_records(browser)
         assert not browser.complaints, browser.complaints

@@ -30,6 +30,8 @@ LIMITS = {
          "The oldest are dropped."),
         ("Sentences of one kind in a diagnosis", "harness/core/diagnosis/trouble.cc", "kMostSentencesOfKind",
          "The last one counts the rest."),
+        ("Pairs of a reader and a partition in the account of deliveries", "sim/cluster/deliveries/tracks.h", "kMostTracks",
+         "The least active ones are counted."),
         ("Incidents of one kind", "sim/cluster/incident_list.h", "kMostOfKind", "The oldest are counted."),
         ("A name in an incident", "sim/cluster/incident_list.h", "kLongestName_bytes", "It is cut."),
         ("Differences that a replay lists", "harness/core/journal/replay.h", "kMostListed", "The others are counted."),

@@ -113,6 +113,7 @@ nav:
           - Steps and clients of a scenario: reference/scenario-steps.md
           - Simulated clients: reference/simulated-clients.md
           - Recordings and data files: reference/recording-files.md
+          - Deliveries: reference/deliveries.md
           - Incidents: reference/incidents.md
           - The diagnosis: reference/diagnosis.md
           - The control API: reference/control-api.md

@@ -38,7 +38,6 @@ using clients::AnomalyKind;
 using cluster::json::object;
 
 constexpr std::int64_t kLongestAudit_ms = 3'600'000;  // The judge's patience usually ends first.
-constexpr const char* kCommittedReader = "audit of committed records";
 constexpr const char* kSubscription = "wavetank-audit";
 constexpr const char* kOperator = "operator of the judge";
 

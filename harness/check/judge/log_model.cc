@@ -140,7 +140,7 @@ class LogWalk {
                                               commits_[header.producer_id]);
       }
     };
-    messaging::visit_batch(batch, formats::ValidationOptions().content_limit_bytes, take);
+    formats::visit_batch(batch, formats::ValidationOptions().content_limit_bytes, take);
   }
 
   cluster::Cluster& cluster_;

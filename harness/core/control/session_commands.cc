@@ -140,6 +140,7 @@ struct LiveView : commands::Overview {
   std::vector<commands::Json> events;
   std::vector<CutLink> links;
   std::vector<DiagnosedTrouble> diagnosis;
+  std::vector<std::string> deliveries;
 
   void describe(Table& table) {
     Overview::describe(table);
@@ -151,6 +152,8 @@ struct LiveView : commands::Overview {
                 "important ones.");
     table.field("links", links, "The links that are blocked or clogged.");
     table.field("diagnosis", diagnosis, "What is wrong with the cluster. It is empty for a healthy one.");
+    table.field("deliveries", deliveries,
+                "The account of deliveries as the page shows it, in words that may change between releases.");
   }
 };
 

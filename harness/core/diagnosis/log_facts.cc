@@ -8,13 +8,7 @@
 namespace wt::harness::diagnosis {
 namespace {
 
-// Returns the header of the entry at an offset or ordinal below the high watermark.
-std::optional<formats::EntryHeader> cached_header(const broker::Partition& log, std::int64_t at,
-                                                  bool by_ordinal) {
-  const std::optional<formats::Entry> entry = cached_entry(log, at, by_ordinal);
-  if (!entry || entry->header.base_offset >= log.high_watermark()) return std::nullopt;
-  return entry->header;
-}
+using cluster::cached_header;
 
 // Returns a time by which an entry that has left the leader's memory was in the log: that of the oldest one
 // in memory, or else the log's largest timestamp.
@@ -68,30 +62,6 @@ std::string server_name(const Kernel& kernel, ProcessId process) {
   return name == "controller" || name == "registry" ? std::string(name) : "";
 }
 
-const broker::Partition* leader_log(cluster::Cluster& cluster, const controller::TopicState& topic,
-                                    std::int32_t number) {
-  const controller::PartitionState* const state = topic.partition(number);
-  const broker::Broker* const leader = state == nullptr ? nullptr : cluster.broker(state->leader);
-  if (leader == nullptr) return nullptr;
-  const auto found = leader->partitions().find({topic.topic_id, number});
-  return found != leader->partitions().end() && found->second->role() == broker::Role::leader
-             ? found->second.get()
-             : nullptr;
-}
-
-const broker::Partition* leader_log(cluster::Cluster& cluster, std::string_view topic, std::int32_t number) {
-  const controller::ImagePtr image = cluster.image();
-  const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
-  return state == nullptr ? nullptr : leader_log(cluster, *state, number);
-}
-
-std::optional<formats::Entry> cached_entry(const broker::Partition& log, std::int64_t at, bool by_ordinal) {
-  broker::LogRead read;
-  if (!log.read_cached(at, {log.log_end_offset(), 1, true, by_ordinal}, read) || read.entries.empty())
-    return std::nullopt;
-  return std::move(read.entries.front());
-}
-
 Placement Placement::of(const broker::Partition& leader, const formats::EntryHeader& entry) {
   return {leader.identity().topic_id, leader.identity().index, entry.leader_epoch, entry.base_offset};
 }
@@ -129,21 +99,6 @@ std::optional<TimeNs> unread_since(const broker::Partition& log, std::int64_t fr
     from = by_ordinal ? header->next_ordinal() : header->next_offset();
   }
   return std::nullopt;
-}
-
-bool may_hold_record(const broker::Partition& log, std::int64_t from, std::int64_t to, Isolation isolation) {
-  constexpr int kMostEntries = 1000;
-  from = std::max(from, log.log_start_offset());
-  for (int entries = 0; from < to; ++entries) {
-    const auto header = cached_header(log, from, false);
-    if (!header || entries == kMostEntries) return true;
-    if (header->base_offset >= to) break;
-    const bool is_hidden = isolation == Isolation::read_committed &&
-                           broker::is_hidden(log, *header, broker::TransactionKind::kafka);
-    if (!header->control && !is_hidden) return true;
-    from = header->next_offset();
-  }
-  return false;
 }
 
 std::string_view harmless_lag(const broker::Partition& log, std::int64_t offset) {

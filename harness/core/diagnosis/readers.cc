@@ -9,7 +9,6 @@
 namespace wt::harness::diagnosis {
 namespace {
 
-constexpr DurationNs kLookupLife_ns = 10 * kSecond_ns;
 constexpr std::size_t kMostReaders = 100'000;
 
 }  // namespace
@@ -44,33 +43,9 @@ std::int64_t Readers::fetched_offset(const std::string& group, const broker::Par
 }
 
 void Readers::on_offset_lookup(const events::OffsetLookup& lookup) {
-  constexpr std::size_t kMostLookups = 64;
-  const std::string client(lookup.client);
-  const std::uint64_t partition = subject_key(lookup.topic, lookup.partition);
-  std::vector<Lookup>& lookups = remembered(lookups_, {partition, client});
-  std::erase_if(lookups, [&](const Lookup& one) { return one.group == lookup.group; });
-  if (lookups.size() == kMostLookups) lookups.erase(lookups.begin());
-  lookups.push_back({std::string(lookup.group), lookup.offset, cluster_.kernel().now()});
-  flows_.add_lookup(lookups.back().group, client, partition, lookup.offset);
-}
-
-// Returns the OffsetFetch from which a fetch at that offset follows. Its group is empty if several fit.
-std::optional<Readers::Lookup> Readers::take_lookup(std::uint64_t partition, const std::string& client,
-                                                    std::int64_t offset) {
-  const auto found = lookups_.find({partition, client});
-  if (found == lookups_.end()) return std::nullopt;
-  std::vector<Lookup>& lookups = found->second;
-  std::erase_if(lookups,
-                [&](const Lookup& one) { return cluster_.kernel().now() - one.time_ns > kLookupLife_ns; });
-  for (const std::int64_t commit : {offset, std::int64_t{-1}}) {
-    const auto first = std::ranges::find(lookups, commit, &Lookup::commit);
-    if (first == lookups.end()) continue;
-    if (std::ranges::count(lookups, commit, &Lookup::commit) > 1) return Lookup{"", commit};
-    Lookup taken = std::move(*first);
-    lookups.erase(first);
-    return taken;
-  }
-  return std::nullopt;
+  lookups_.add(lookup, cluster_.kernel().now());
+  flows_.add_lookup(std::string(lookup.group), std::string(lookup.client),
+                    subject_key(lookup.topic, lookup.partition), lookup.offset);
 }
 
 // A consumer goes on over another connection when the leader has moved.
@@ -97,9 +72,7 @@ Readers::Reader* Readers::reader_of(const events::FetchedRange& range, const std
   const std::pair key(partition, range.connection);
   auto known = readers_.find(key);
   if (known != readers_.end() && known->second.next == offset) {
-    // The same consumer has asked again, after a rebalance.
-    if (const auto asked = lookups_.find({partition, client}); asked != lookups_.end())
-      std::erase_if(asked->second, [&](const Lookup& one) { return one.group == known->second.name.group; });
+    lookups_.drop(range, known->second.name.group);
     return &known->second;
   }
   if (known == readers_.end() && readers_.size() >= kMostReaders) {
@@ -110,7 +83,7 @@ Readers::Reader* Readers::reader_of(const events::FetchedRange& range, const std
     if (has_lost_track_) return nullptr;
   }
   if (known != readers_.end() && !known->second.name.group.empty()) return &known->second;
-  const std::optional<Lookup> lookup = take_lookup(partition, client, offset);
+  const auto lookup = lookups_.take(range, cluster_.kernel().now());
   if (!lookup && known != readers_.end()) return &known->second;
   Name name;
   if (lookup) {
@@ -127,6 +100,7 @@ Readers::Reader* Readers::reader_of(const events::FetchedRange& range, const std
 }
 
 void Readers::on_fetched_range(const events::FetchedRange& range) {
+  if (!range.is_in_response) return;
   const std::string client(range.client);
   const std::string topic(range.topic);
   std::optional<std::int64_t> commit;

@@ -1,7 +1,5 @@
 // Follows Kafka consumers, to say why one has received nothing or has missed records.
-//
-// A Fetch names no group. It is matched with the OffsetFetch that the same client id sent just before, and
-// where several groups fit, the sentence names only the client.
+// Where a Fetch fits several groups, the sentence names only the client.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +16,7 @@
 #include "harness/core/diagnosis/mismatches.h"
 #include "harness/core/diagnosis/trouble_history.h"
 #include "harness/core/diagnosis/waiting_members.h"
+#include "sim/cluster/deliveries/offset_lookups.h"
 
 namespace wt::harness::diagnosis {
 
@@ -78,17 +77,11 @@ class Readers final : public Observer {
     std::int64_t next = -1;
     std::int64_t first = -1;  // It has read from there without a jump.
   };
-  struct Lookup {
-    std::string group;
-    std::int64_t commit = -1;
-    TimeNs time_ns = 0;
-  };
 
   std::int64_t furthest(std::uint64_t partition, absl::FunctionRef<bool(const Reader&)> counts) const;
   std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
   void examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,
                        Findings& found) const;
-  std::optional<Lookup> take_lookup(std::uint64_t partition, const std::string& client, std::int64_t offset);
   // Returns null if there are too many. `commit` is set if the reader has just asked for its offset.
   Reader* reader_of(const events::FetchedRange& range, const std::string& client,
                     std::optional<std::int64_t>& commit);
@@ -104,8 +97,7 @@ class Readers final : public Observer {
   GroupFlows& flows_;
   IdleMembers members_;
   WaitingMembers waiting_;
-  std::map<std::pair<std::uint64_t, std::string>, std::vector<Lookup>>
-      lookups_;                                                        // by subject_key() and client
+  cluster::deliveries::OffsetLookups lookups_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, Reader> readers_;  // by subject_key() and connection
   std::map<Name, Consumer> consumers_;
   std::map<std::uint64_t, std::int64_t> ends_at_reset_;  // by subject_key()

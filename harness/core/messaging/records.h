@@ -10,8 +10,7 @@
 #include <vector>
 
 #include "sim/clients/record_headers.h"
-#include "sim/formats/records/batch_validation.h"
-#include "sim/formats/records/entry.h"
+#include "sim/formats/records/visit_records.h"
 
 namespace wt::harness::messaging {
 
@@ -34,23 +33,12 @@ struct Record {
 };
 using Records = std::vector<Record>;
 
-// Calls `visit(header, record)`. A batch that is damaged, or larger than the limit when unpacked, has no
-// records.
-template <class Visit>
-void visit_batch(const Slice& batch, std::size_t limit_bytes, const Visit& visit) {
-  const auto header = formats::parse_batch_header(batch.bytes());
-  if (!header.ok()) return;
-  const auto content = formats::BatchRecords::open(batch, *header, limit_bytes);
-  if (!content.ok()) return;
-  formats::RecordReader reader(*header, content->bytes());
-  for (formats::RecordView record; reader.next(record);) visit(*header, record);
-}
-
 // Visits the records as a Kafka consumer gets them.
 template <class Visit>
 void visit_records(const formats::Entry& entry, const Visit& visit) {
-  visit_batch(flatten(formats::project_kafka(entry)), formats::ValidationOptions().content_limit_bytes,
-              [&visit](const formats::BatchHeader&, const formats::RecordView& record) { visit(record); });
+  formats::visit_batch(
+      flatten(formats::project_kafka(entry)), formats::ValidationOptions().content_limit_bytes,
+      [&visit](const formats::BatchHeader&, const formats::RecordView& record) { visit(record); });
 }
 // The entry must be the marker of a transaction of either protocol.
 bool is_commit_marker(const formats::Entry& entry);
@@ -65,7 +53,7 @@ struct Batch {
   template <class Visit>
   void for_each_record(const Visit& visit) const {
     if (header.control()) return;
-    visit_batch(bytes, kMostUnpacked_bytes, [&](const auto&, const formats::RecordView& record) {
+    formats::visit_batch(bytes, kMostUnpacked_bytes, [&](const auto&, const formats::RecordView& record) {
       visit(header.base_offset + record.offset_delta, record);
     });
   }

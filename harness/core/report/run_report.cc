@@ -15,6 +15,7 @@
 #include "harness/core/report/usual_conditions.h"
 #include "harness/core/simulation/replay_session.h"
 #include "harness/core/text/text.h"
+#include "harness/core/timeline/delivery_lines.h"
 #include "harness/core/timeline/timeline.h"
 #include "sim/cluster/replication.h"
 #include "sim/formats/compression/compression.h"
@@ -123,6 +124,7 @@ class ObservedRun final : public OutputReceiver {
     troubles_ = timeline_.diagnose(diagnosis::kAtTheEnd);
     if (!troubles_.empty() && options.usual_run)
       troubles_ = timeline_.diagnose(diagnosis::kAtTheEnd, conditions_in(options.usual_run()));
+    deliveries_ = delivery_lines(simulated.cluster());
     if (const cluster::Replication* const replication = simulated.cluster().replication()) {
       for (const auto& loss : replication->oracle().losses()) lost_acknowledged_ += loss.acknowledged;
     }
@@ -140,6 +142,7 @@ class ObservedRun final : public OutputReceiver {
   const ReplayResult& result() const noexcept { return result_; }
   std::int64_t lost_acknowledged() const noexcept { return lost_acknowledged_; }
   const std::vector<diagnosis::Trouble>& troubles() const noexcept { return troubles_; }
+  const std::vector<std::string>& deliveries() const noexcept { return deliveries_; }
   std::string notice() const { return printable(other_release_notice(result_)); }
   std::string problem() const {
     if (result_.difference && result_.made_by.empty()) return printable(result_.difference->text);
@@ -166,6 +169,7 @@ class ObservedRun final : public OutputReceiver {
   PartitionSamples samples_;
   ReplayResult result_;
   std::vector<diagnosis::Trouble> troubles_;
+  std::vector<std::string> deliveries_;
   std::int64_t lost_acknowledged_ = 0;
   std::uint64_t turns_ = 0;
   std::uint64_t leader_changes_ = 0;
@@ -238,6 +242,8 @@ std::string run_as_json(const ObservedRun& run, const std::vector<const Timeline
   out.raw(",\"notice\":").text(run.notice());
   out.raw(",\"lost_acknowledged\":").number(run.lost_acknowledged());
   out.raw(",\"diagnosis\":").raw(cluster::json::serialize(describe_troubles(run.troubles())));
+  out.raw(",\"deliveries\":")
+      .raw(cluster::json::serialize(cluster::json::array(run.deliveries().begin(), run.deliveries().end())));
   out.raw(",\"opens_at\":").number(opening_event(run.troubles(), events));
   out.raw(",\"kinds\":[");
   for (std::size_t i = 0; i <= static_cast<std::size_t>(TimelineEvent::Kind::replay); ++i)
@@ -294,6 +300,7 @@ RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal,
   out.events = run.events().all().size();
   out.problem = run.problem();
   out.diagnosis = diagnosis_text(run.troubles());
+  out.deliveries = run.deliveries();
   if (!run.notice().empty()) out.notices.push_back(run.notice());
   if (run.events().dropped() > 0) {
     out.notices.push_back("the first " + std::to_string(run.events().dropped()) +

@@ -30,8 +30,9 @@ struct RunReport {
   std::string problem;       // why it does not reach the end of the run, or empty
   // What else a reader must know: that another release made the recording, or that events are left out.
   std::vector<std::string> notices;
-  std::string folded;     // the line that stands for the folded requests, or empty
-  std::string diagnosis;  // the paragraph on the troubles at the end of the run, or empty
+  std::string folded;                   // the line that stands for the folded requests, or empty
+  std::string diagnosis;                // the paragraph on the troubles at the end of the run, or empty
+  std::vector<std::string> deliveries;  // the lines of the account at that time
 };
 
 // Fails if the file is no recording of a cluster. A recording of this release that comes out differently is

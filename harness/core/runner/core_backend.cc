@@ -76,7 +76,7 @@ std::string state_response(SessionCore& core, const StateWait& wait, const State
 }  // namespace
 
 CoreBackend::CoreBackend(SessionCore& core) : core_(core), timeline_(core.simulated()) {
-  core_.set_diagnosis([this] { return diagnosis_text(timeline_.diagnose(diagnosis::kAtTheEnd)); });
+  core_.set_diagnosis([this] { return timeline_.failure_summary(); });
 }
 
 CoreBackend::~CoreBackend() {
@@ -166,6 +166,8 @@ std::string CoreBackend::overview(std::uint64_t after) {
   out["clock"] = std::string(clock_mode_name(core_.options().clock));
   out["links"] = timeline_.cut_links();
   out["diagnosis"] = timeline_.live_diagnosis();
+  const std::vector<std::string>& deliveries = timeline_.live_deliveries();
+  out["deliveries"] = json::array(deliveries.begin(), deliveries.end());
   out["change"] = timeline_.events().last_change();
   out["events"] = describe_events(timeline_.events(), core_.simulated().kernel().epoch(), after, kMostEvents);
   return json::serialize(out);

@@ -12,6 +12,7 @@
 #include "harness/core/timeline/cluster_state.h"
 #include "harness/core/timeline/command_phrases.h"
 #include "harness/core/timeline/coordinator_events.h"
+#include "harness/core/timeline/delivery_lines.h"
 #include "harness/core/timeline/pulsar_events.h"
 #include "harness/core/timeline/request_events.h"
 #include "harness/core/timeline/schema_events.h"
@@ -153,7 +154,7 @@ void Timeline::on_execute(std::string_view request) {
     events_.add(TimelineEvent::Kind::broker, who, effect + " for " + seconds_text(lag->lag_ns) + " s");
     return;
   }
-  diagnosis_reuses_ = 0;
+  diagnosis_reuses_ = delivery_reuses_ = 0;
   command_ = cluster::parse_object(request).value_or(cluster::json::object());
   if (std::exchange(client_leaves_, false) || (is_healing_ && !command_.contains("client"))) command_.clear();
   cluster::Fields fields(command_);
@@ -228,6 +229,18 @@ const cluster::json::array& Timeline::live_diagnosis() {
   return live_diagnosis_ = describe_troubles(diagnose(diagnosis::kWhileRunning));
 }
 
+// The search for a split key unpacks records, which not every look of a page should cause.
+const std::vector<std::string>& Timeline::live_deliveries() {
+  constexpr int kMostReuses = 3;
+  if (delivery_reuses_-- > 0) return live_deliveries_;
+  delivery_reuses_ = kMostReuses;
+  return live_deliveries_ = delivery_lines(cluster_);
+}
+
+std::string Timeline::failure_summary() {
+  return diagnosis_text(diagnose(diagnosis::kAtTheEnd)) + deliveries_text(delivery_lines(cluster_));
+}
+
 std::string Timeline::failure_text() {
   constexpr std::size_t kMostLines = 300;
   constexpr std::size_t kMostEarlierLines = 30;
@@ -239,8 +252,7 @@ std::string Timeline::failure_text() {
   for (; first > 0 && listed.size() < kMostLines; --first) {
     if (!folded.take(all[first - 1])) listed.push_front(&all[first - 1]);
   }
-  std::string out =
-      diagnosis_text(diagnose(diagnosis::kAtTheEnd)) + "what happened, in seconds since the cluster began:\n";
+  std::string out = failure_summary() + "what happened, in seconds since the cluster began:\n";
   const std::uint64_t earlier = first + events_.dropped();
   const std::vector<const TimelineEvent*> important =
       events_.important_before(earlier + 1, kMostEarlierLines);

@@ -77,8 +77,13 @@ class Timeline {
   std::vector<diagnosis::Trouble> all_troubles(const diagnosis::Patience& patience);
   // Returns the diagnosis as the live view has it. That of a large cluster may be a few seconds old.
   const cluster::json::array& live_diagnosis();
+  // Returns the account of deliveries as the live view has it, which may be a little older than the last
+  // fetch.
+  const std::vector<std::string>& live_deliveries();
+  // Returns the diagnosis and the account of deliveries, with which the text below a failure opens.
+  std::string failure_summary();
 
-  // What is shown below a failed test: the diagnosis, the latest events, then the state of rules, partitions,
+  // What is shown below a failed test: that summary, the latest events, then the state of rules, partitions,
   // groups and subscriptions.
   std::string failure_text();
 
@@ -112,6 +117,8 @@ class Timeline {
   cluster::json::array live_diagnosis_;
   TimeNs diagnosed_ns_ = 0;
   int diagnosis_reuses_ = 0;
+  std::vector<std::string> live_deliveries_;
+  int delivery_reuses_ = 0;
 };
 
 }  // namespace wt::harness

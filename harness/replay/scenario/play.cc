@@ -21,6 +21,7 @@
 #include "harness/core/simulation/check_names.h"
 #include "harness/core/simulation/rule_request.h"
 #include "harness/core/text/text.h"
+#include "harness/core/timeline/delivery_lines.h"
 #include "harness/core/timeline/timeline.h"
 #include "harness/host/system/file_sink.h"
 #include "harness/replay/scenario/expect.h"
@@ -140,7 +141,8 @@ class Player {
     if (timeline_) played_.story = timeline_lines();
     if (troubles_ && played_.end != Played::End::good && !kernel.finding())
       played_.diagnosis =
-          printable_lines(diagnosis_text(abridged_troubles(troubles_->examine(diagnosis::kAtTheEnd))));
+          printable_lines(diagnosis_text(abridged_troubles(troubles_->examine(diagnosis::kAtTheEnd)))) +
+          deliveries_text(delivery_lines(cluster_));
     played_.hash = kernel.trace().hash();
     played_.events = kernel.steps();
     played_.duration_ns = kernel.now() - kernel.epoch();

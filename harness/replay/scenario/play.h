@@ -42,7 +42,7 @@ struct Played {
   std::map<std::string, std::uint64_t> hits;    // of rules, by the names of their steps
   std::map<std::string, std::uint64_t> passes;  // These matched the filters of those rules, hit or not.
   std::string last_events;                      // of a run that did not end well
-  std::string diagnosis;  // Such a run has one if its timeline is written and the cluster is in trouble.
+  std::string diagnosis;  // with the account of deliveries, if such a run's timeline is written
 };
 
 // Without sockets brokers have a side for Pulsar only where the story has such clients or loads a file.

@@ -660,6 +660,14 @@ func (client *Client) GetIncidents(request GetIncidentsRequest) (IncidentList, e
 	return response, err
 }
 
+// GetDeliveries says what each group, consumer and subscription has received of each partition since the last
+// reset.
+func (client *Client) GetDeliveries(request GetDeliveriesRequest) (DeliveryAccount, error) {
+	var response DeliveryAccount
+	err := client.call("get_deliveries", request, &response)
+	return response, err
+}
+
 // GetAcls lists the ACLs in the cluster's metadata.
 func (client *Client) GetAcls(request GetAclsRequest) (AclList, error) {
 	var response AclList
@@ -1918,6 +1926,14 @@ type GetIncidentsRequest struct {
 
 	// Only incidents of this client.
 	ClientID *string `json:"client_id,omitempty"`
+}
+
+type GetDeliveriesRequest struct {
+	// Only this group, subscription or lone consumer.
+	Reader *string `json:"reader,omitempty"`
+
+	// Only this topic.
+	Topic *string `json:"topic,omitempty"`
 }
 
 type GetAclsRequest struct {
@@ -3461,6 +3477,106 @@ type IncidentList struct {
 	Dropped int64 `json:"dropped"`
 }
 
+type PositionRange struct {
+	// The first offset, or for a subscription the first entry.
+	First int64 `json:"first"`
+
+	// The last one, which belongs to the range.
+	Last int64 `json:"last"`
+}
+
+type RepeatedRange struct {
+	// The first offset, or for a subscription the first entry.
+	First int64 `json:"first"`
+
+	// The last one, which belongs to the range.
+	Last int64 `json:"last"`
+
+	// How often each was delivered, which is at least 2.
+	Times int64 `json:"times"`
+}
+
+type PartitionHolder struct {
+	// The client id of the member, or the name of a Pulsar consumer.
+	Name string `json:"name"`
+
+	// The virtual time since 1970 of its last fetch or Pulsar flow, or -1 if none is known.
+	LastFetchNs int64 `json:"last_fetch_ns"`
+}
+
+type ReaderState struct {
+	// One of `group`, `consumer`, `share_group` and `subscription`.
+	Kind string `json:"kind"`
+
+	// The name of the group or subscription, or the client id of a lone consumer.
+	Reader string `json:"reader"`
+
+	// The topic.
+	Topic string `json:"topic"`
+
+	// The index of the partition.
+	Partition int `json:"partition"`
+
+	// The offset or entry at which it began, or -1 if it has never fetched.
+	Start int64 `json:"start"`
+
+	// What it has received at least once.
+	Delivered []PositionRange `json:"delivered"`
+
+	// What it has received more than once.
+	Repeated []RepeatedRange `json:"repeated"`
+
+	// What was stored before its start, or what it has jumped over, and has not received.
+	Skipped []PositionRange `json:"skipped"`
+
+	// What it has received, but neither committed nor acknowledged.
+	Unacknowledged []PositionRange `json:"unacknowledged"`
+
+	// What a group or a lone consumer could fetch next.
+	Waiting []PositionRange `json:"waiting"`
+
+	// The members or consumers that have the partition now.
+	Holders []PartitionHolder `json:"holders"`
+
+	// It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
+	// asked. The lists may then lack ranges.
+	Complete bool `json:"complete"`
+}
+
+type SplitKey struct {
+	// One of `group`, `consumer`, `share_group` and `subscription`.
+	Kind string `json:"kind"`
+
+	// The name of the group or subscription, or the client id of a lone consumer.
+	Reader string `json:"reader"`
+
+	// The topic.
+	Topic string `json:"topic"`
+
+	// The key, if it is UTF-8.
+	Key *string `json:"key,omitempty"`
+
+	// Any other key, in base64.
+	KeyBase64 *string `json:"key_base64,omitempty"`
+
+	// The client ids or Pulsar consumers that have received it.
+	Consumers []string `json:"consumers"`
+
+	// The partitions from which it came.
+	Partitions []int `json:"partitions"`
+}
+
+type DeliveryAccount struct {
+	// One entry for each reader and partition, ordered by topic and partition.
+	Readers []ReaderState `json:"readers"`
+
+	// For each reader and topic, at most one example of a key that went to several consumers or partitions.
+	SplitKeys []SplitKey `json:"split_keys"`
+
+	// How many entries of any reader were dropped, because the account keeps 10,000.
+	Dropped int64 `json:"dropped"`
+}
+
 type AclState struct {
 	// The principal, such as `User:alice`.
 	Principal string `json:"principal"`
@@ -3756,6 +3872,9 @@ type LiveView struct {
 
 	// What is wrong with the cluster. It is empty for a healthy one.
 	Diagnosis []Trouble `json:"diagnosis"`
+
+	// The account of deliveries as the page shows it, in words that may change between releases.
+	Deliveries []string `json:"deliveries"`
 }
 
 type FlushedRecording struct {

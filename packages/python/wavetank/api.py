@@ -1281,6 +1281,86 @@ class IncidentList(TypedDict):
     dropped: int
 
 
+class PositionRange(TypedDict):
+    # The first offset, or for a subscription the first entry.
+    first: int
+    # The last one, which belongs to the range.
+    last: int
+
+
+class RepeatedRange(TypedDict):
+    # The first offset, or for a subscription the first entry.
+    first: int
+    # The last one, which belongs to the range.
+    last: int
+    # How often each was delivered, which is at least 2.
+    times: int
+
+
+class PartitionHolder(TypedDict):
+    # The client id of the member, or the name of a Pulsar consumer.
+    name: str
+    # The virtual time since 1970 of its last fetch or Pulsar flow, or -1 if none is known.
+    last_fetch_ns: int
+
+
+class ReaderState(TypedDict):
+    # One of `group`, `consumer`, `share_group` and `subscription`.
+    kind: str
+    # The name of the group or subscription, or the client id of a lone consumer.
+    reader: str
+    # The topic.
+    topic: str
+    # The index of the partition.
+    partition: int
+    # The offset or entry at which it began, or -1 if it has never fetched.
+    start: int
+    # What it has received at least once.
+    delivered: list[PositionRange]
+    # What it has received more than once.
+    repeated: list[RepeatedRange]
+    # What was stored before its start, or what it has jumped over, and has not received.
+    skipped: list[PositionRange]
+    # What it has received, but neither committed nor acknowledged.
+    unacknowledged: list[PositionRange]
+    # What a group or a lone consumer could fetch next.
+    waiting: list[PositionRange]
+    # The members or consumers that have the partition now.
+    holders: list[PartitionHolder]
+    # It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
+    # asked. The lists may then lack ranges.
+    complete: bool
+
+
+class _SplitKeyRequired(TypedDict):
+    # One of `group`, `consumer`, `share_group` and `subscription`.
+    kind: str
+    # The name of the group or subscription, or the client id of a lone consumer.
+    reader: str
+    # The topic.
+    topic: str
+    # The client ids or Pulsar consumers that have received it.
+    consumers: list[str]
+    # The partitions from which it came.
+    partitions: list[int]
+
+
+class SplitKey(_SplitKeyRequired, total=False):
+    # The key, if it is UTF-8.
+    key: str
+    # Any other key, in base64.
+    key_base64: str
+
+
+class DeliveryAccount(TypedDict):
+    # One entry for each reader and partition, ordered by topic and partition.
+    readers: list[ReaderState]
+    # For each reader and topic, at most one example of a key that went to several consumers or partitions.
+    split_keys: list[SplitKey]
+    # How many entries of any reader were dropped, because the account keeps 10,000.
+    dropped: int
+
+
 class AclState(TypedDict):
     # The principal, such as `User:alice`.
     principal: str
@@ -1514,6 +1594,8 @@ class _LiveViewRequired(TypedDict):
     links: list[CutLink]
     # What is wrong with the cluster. It is empty for a healthy one.
     diagnosis: list[Trouble]
+    # The account of deliveries as the page shows it, in words that may change between releases.
+    deliveries: list[str]
 
 
 class LiveView(_LiveViewRequired, total=False):
@@ -3569,6 +3651,24 @@ class Api:
             "client_id": client_id,
         }
         return cast("IncidentList", self._run("get_incidents", fields))
+
+    def get_deliveries(
+        self,
+        *,
+        reader: str | None = None,
+        topic: str | None = None,
+    ) -> DeliveryAccount:
+        """
+        Says what each group, consumer and subscription has received of each partition since the last reset.
+
+        :param reader: Only this group, subscription or lone consumer.
+        :param topic: Only this topic.
+        """
+        fields: dict[str, Any] = {
+            "reader": reader,
+            "topic": topic,
+        }
+        return cast("DeliveryAccount", self._run("get_deliveries", fields))
 
     def get_acls(
         self,

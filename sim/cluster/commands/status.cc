@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/cluster/commands/access.h"
+#include "sim/cluster/commands/deliveries.h"
 #include "sim/cluster/commands/incidents.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/replication.h"
@@ -296,6 +297,7 @@ Subject status_commands() {
           query<&get_warnings>("warnings", "Returns what was accepted without effect, or is not implemented.")
               .route("GET", "/v1/warnings"),
           incidents_query(),
+          deliveries_query(),
           acls_query(),
           quotas_query(),
           reset_command(),

@@ -434,12 +434,14 @@ void FetchRun::trace_positions() const {
                 request_.isolation_level);
   for (const Wanted& wanted : wanted_) {
     const bool is_outside = wanted.answer.error_code == ErrorCode::kOffsetOutOfRange;
-    if ((wanted.is_error && !is_outside) || (incremental_ && !tells_something(wanted))) continue;
+    if (wanted.is_error && !is_outside) continue;
+    const bool is_in_response = !incremental_ || tells_something(wanted);
     const auto covered = static_cast<std::int32_t>(
         std::clamp<std::int64_t>(wanted.covered, 0, std::numeric_limits<std::int32_t>::max()));
-    process.trace(is_outside ? "kafka.fetch.outside"_label : "kafka.fetch.read"_label,
-                  hash_text(wanted.found.topic), pair_of(wanted.item.target.partition, covered),
-                  wanted.item.fetch_offset);
+    if (is_in_response)
+      process.trace(is_outside ? "kafka.fetch.outside"_label : "kafka.fetch.read"_label,
+                    hash_text(wanted.found.topic), pair_of(wanted.item.target.partition, covered),
+                    wanted.item.fetch_offset);
     observe(process, events::FetchedRange{.client = context_.client_id,
                                           .connection = context_.connection.id,
                                           .is_read_committed = request_.isolation_level == 1,
@@ -447,7 +449,10 @@ void FetchRun::trace_positions() const {
                                           .partition = wanted.item.target.partition,
                                           .offset = wanted.item.fetch_offset,
                                           .end = wanted.item.fetch_offset + covered,
-                                          .is_out_of_range = is_outside});
+                                          .is_out_of_range = is_outside,
+                                          .is_in_response = is_in_response,
+                                          .correlation_id = context_.request.header.correlation_id,
+                                          .log = wanted.found.partition.get()});
   }
 }
 

@@ -124,6 +124,26 @@ def instructions(program: str, kind: Kind, profile: Path, counted: int = COUNTED
     return callgrind.total(profile) / counted / kind.partitions
 
 
+def instructions_with_fetch(program: str, profile: Path, counted: int = COUNTED) -> float:
+    """Returns the instructions of one plain produce and of the fetch that reads its record."""
+    with callgrind.serving(profile, program, "--brokers", "1", "--topic", TOPIC) as server:
+        peer = Peer(server.addresses["kafka"])
+        produce = requests_of(Kind(), peer, 1)
+        head = struct.pack(">iiiibi", -1, 0, 0, 1 << 20, 0, 1) + text(TOPIC)
+
+        def exchange(offsets: range) -> None:
+            for offset in offsets:
+                send(peer, produce, offset)
+                if len(peer.ask(1, 4, head + struct.pack(">iiqi", 1, 0, offset, 1 << 20))) < 200:
+                    raise RuntimeError(f"the fetch at offset {offset} got no record")
+
+        exchange(range(WARM_UP))
+        with server.counting():
+            exchange(range(WARM_UP, WARM_UP + counted))
+        peer.close()
+    return callgrind.total(profile) / counted
+
+
 def bytes_per_record(program: str, records: int = RECORDS) -> float:
     with Tank(program, 3, "--topic", TOPIC) as tank:
         peer = Peer(tank.brokers[tank.partition(TOPIC)["leader"] - 1])
@@ -135,11 +155,12 @@ def bytes_per_record(program: str, records: int = RECORDS) -> float:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", action="append", choices=[*KINDS, "memory"], help="measure only this; repeatable")
+    parser.add_argument("--only", action="append", choices=[*KINDS, "fetch", "memory"],
+                        help="measure only this; repeatable")
     parser.add_argument("--profiles", type=Path, help="keep callgrind's files in this folder")
     parser.add_argument("programs", nargs="+")
     options = parser.parse_args()
-    chosen = options.only or [*KINDS, "memory"]
+    chosen = options.only or [*KINDS, "fetch", "memory"]
     with tempfile.TemporaryDirectory() as scratch:
         folder = options.profiles or Path(scratch)
         folder.mkdir(parents=True, exist_ok=True)
@@ -150,6 +171,9 @@ def main() -> None:
                 costs[name] = instructions(program, KINDS[name], folder / f"{number}.{name.replace(' ', '_')}")
                 ratio = f" ({costs[name] / costs['plain']:.2f} times)" if "plain" in costs else ""
                 print(f"  {name:14}{costs[name]:9,.0f} instructions per partition{ratio}", flush=True)
+            if "fetch" in chosen:
+                cost = instructions_with_fetch(program, folder / f"{number}.fetch")
+                print(f"  {'fetch':14}{cost:9,.0f} instructions with its produce", flush=True)
             if "memory" in chosen:
                 print(f"  {'memory':14}{bytes_per_record(program):9,.0f} bytes per record", flush=True)
 

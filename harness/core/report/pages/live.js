@@ -59,6 +59,11 @@ function showDiagnosis(isFirstLook) {
   if (isFirstLook) for (const toggle of document.querySelectorAll('.fold')) setFolded(toggle, troubles.length > 0);
 }
 
+function showDeliveries() {
+  $('deliveries-section').hidden = !state.deliveries.length;
+  keep($('deliveries'), state.deliveries.map((text, place) => ({text, place})), one => one.place, ({text}) => make('li', {}, text));
+}
+
 function showCluster() {
   const leads = new Map();
   for (const {topic, leader} of partitions) {

@@ -129,6 +129,7 @@ async function lookOnce() {
   showCluster();
   showPartitions();
   showLists();
+  showDeliveries();
   showRegistry();
   showEvents(answer.events);
   await Promise.all([showReplicas(partitions.find(one => one.key === chosen)), showShares(), showAccess(state.quorum.high_watermark)]);

@@ -185,6 +185,8 @@ addEventListener('DOMContentLoaded', async () => {
   $('problem').hidden = !$('problem').textContent;
   $('diagnosis').replaceChildren(...run.diagnosis.map(buildTrouble));
   $('diagnosis').hidden = !run.diagnosis.length;
+  $('deliveries').lastChild.replaceChildren(...run.deliveries.map(text => make('li', {}, text)));
+  $('deliveries').hidden = !run.deliveries.length;
   chooseListed();
   timeline.begin();
   showList();

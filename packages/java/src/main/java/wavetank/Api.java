@@ -578,6 +578,11 @@ public final class Api {
     return new IncidentList(call.apply("get_incidents", request.fields()));
   }
 
+  /** Says what each group, consumer and subscription has received of each partition since the last reset. */
+  public DeliveryAccount getDeliveries(GetDeliveriesRequest request) {
+    return new DeliveryAccount(call.apply("get_deliveries", request.fields()));
+  }
+
   /** Lists the ACLs in the cluster's metadata. */
   public AclList getAcls(GetAclsRequest request) {
     return new AclList(call.apply("get_acls", request.fields()));
@@ -2722,6 +2727,23 @@ public final class Api {
     /** Only incidents of this client. */
     public GetIncidentsRequest clientId(String clientId) {
       set("client_id", clientId);
+      return this;
+    }
+  }
+
+  public static final class GetDeliveriesRequest extends ApiObject {
+    public GetDeliveriesRequest() {
+    }
+
+    /** Only this group, subscription or lone consumer. */
+    public GetDeliveriesRequest reader(String reader) {
+      set("reader", reader);
+      return this;
+    }
+
+    /** Only this topic. */
+    public GetDeliveriesRequest topic(String topic) {
+      set("topic", topic);
       return this;
     }
   }
@@ -5605,6 +5627,192 @@ public final class Api {
     }
   }
 
+  public static final class PositionRange extends ApiObject {
+    PositionRange(Object json) {
+      super(json);
+    }
+
+    /** The first offset, or for a subscription the first entry. */
+    public long first() {
+      return get("first", ApiObject::asLong);
+    }
+
+    /** The last one, which belongs to the range. */
+    public long last() {
+      return get("last", ApiObject::asLong);
+    }
+  }
+
+  public static final class RepeatedRange extends ApiObject {
+    RepeatedRange(Object json) {
+      super(json);
+    }
+
+    /** The first offset, or for a subscription the first entry. */
+    public long first() {
+      return get("first", ApiObject::asLong);
+    }
+
+    /** The last one, which belongs to the range. */
+    public long last() {
+      return get("last", ApiObject::asLong);
+    }
+
+    /** How often each was delivered, which is at least 2. */
+    public long times() {
+      return get("times", ApiObject::asLong);
+    }
+  }
+
+  public static final class PartitionHolder extends ApiObject {
+    PartitionHolder(Object json) {
+      super(json);
+    }
+
+    /** The client id of the member, or the name of a Pulsar consumer. */
+    public String name() {
+      return get("name", ApiObject::asString);
+    }
+
+    /** The virtual time since 1970 of its last fetch or Pulsar flow, or -1 if none is known. */
+    public long lastFetchNs() {
+      return get("last_fetch_ns", ApiObject::asLong);
+    }
+  }
+
+  public static final class ReaderState extends ApiObject {
+    ReaderState(Object json) {
+      super(json);
+    }
+
+    /** One of {@code group}, {@code consumer}, {@code share_group} and {@code subscription}. */
+    public String kind() {
+      return get("kind", ApiObject::asString);
+    }
+
+    /** The name of the group or subscription, or the client id of a lone consumer. */
+    public String reader() {
+      return get("reader", ApiObject::asString);
+    }
+
+    /** The topic. */
+    public String topic() {
+      return get("topic", ApiObject::asString);
+    }
+
+    /** The index of the partition. */
+    public int partition() {
+      return get("partition", ApiObject::asInteger);
+    }
+
+    /** The offset or entry at which it began, or -1 if it has never fetched. */
+    public long start() {
+      return get("start", ApiObject::asLong);
+    }
+
+    /** What it has received at least once. */
+    public List<PositionRange> delivered() {
+      return get("delivered", listOf(PositionRange::new));
+    }
+
+    /** What it has received more than once. */
+    public List<RepeatedRange> repeated() {
+      return get("repeated", listOf(RepeatedRange::new));
+    }
+
+    /** What was stored before its start, or what it has jumped over, and has not received. */
+    public List<PositionRange> skipped() {
+      return get("skipped", listOf(PositionRange::new));
+    }
+
+    /** What it has received, but neither committed nor acknowledged. */
+    public List<PositionRange> unacknowledged() {
+      return get("unacknowledged", listOf(PositionRange::new));
+    }
+
+    /** What a group or a lone consumer could fetch next. */
+    public List<PositionRange> waiting() {
+      return get("waiting", listOf(PositionRange::new));
+    }
+
+    /** The members or consumers that have the partition now. */
+    public List<PartitionHolder> holders() {
+      return get("holders", listOf(PartitionHolder::new));
+    }
+
+    /**
+     * It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
+     * asked. The lists may then lack ranges.
+     */
+    public boolean complete() {
+      return get("complete", ApiObject::asBoolean);
+    }
+  }
+
+  public static final class SplitKey extends ApiObject {
+    SplitKey(Object json) {
+      super(json);
+    }
+
+    /** One of {@code group}, {@code consumer}, {@code share_group} and {@code subscription}. */
+    public String kind() {
+      return get("kind", ApiObject::asString);
+    }
+
+    /** The name of the group or subscription, or the client id of a lone consumer. */
+    public String reader() {
+      return get("reader", ApiObject::asString);
+    }
+
+    /** The topic. */
+    public String topic() {
+      return get("topic", ApiObject::asString);
+    }
+
+    /** The key, if it is UTF-8. */
+    public String key() {
+      return get("key", ApiObject::asString);
+    }
+
+    /** Any other key, in base64. */
+    public String keyBase64() {
+      return get("key_base64", ApiObject::asString);
+    }
+
+    /** The client ids or Pulsar consumers that have received it. */
+    public List<String> consumers() {
+      return get("consumers", listOf(ApiObject::asString));
+    }
+
+    /** The partitions from which it came. */
+    public List<Integer> partitions() {
+      return get("partitions", listOf(ApiObject::asInteger));
+    }
+  }
+
+  public static final class DeliveryAccount extends ApiObject {
+    DeliveryAccount(Object json) {
+      super(json);
+    }
+
+    /** One entry for each reader and partition, ordered by topic and partition. */
+    public List<ReaderState> readers() {
+      return get("readers", listOf(ReaderState::new));
+    }
+
+    /**
+     * For each reader and topic, at most one example of a key that went to several consumers or partitions.
+     */
+    public List<SplitKey> splitKeys() {
+      return get("split_keys", listOf(SplitKey::new));
+    }
+
+    /** How many entries of any reader were dropped, because the account keeps 10,000. */
+    public long dropped() {
+      return get("dropped", ApiObject::asLong);
+    }
+  }
+
   public static final class AclState extends ApiObject {
     AclState(Object json) {
       super(json);
@@ -6147,6 +6355,11 @@ public final class Api {
     /** What is wrong with the cluster. It is empty for a healthy one. */
     public List<Trouble> diagnosis() {
       return get("diagnosis", listOf(Trouble::new));
+    }
+
+    /** The account of deliveries as the page shows it, in words that may change between releases. */
+    public List<String> deliveries() {
+      return get("deliveries", listOf(ApiObject::asString));
     }
   }
 

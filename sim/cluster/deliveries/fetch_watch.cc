@@ -1,0 +1,194 @@
+#include "sim/cluster/deliveries/fetch_watch.h"
+
+#include <algorithm>
+
+#include "sim/clients/events.h"
+#include "sim/kafka/server/context.h"
+#include "sim/kafka/wire/messages/fetch.h"
+
+namespace wt::cluster::deliveries {
+namespace {
+
+TrackKey key_in(const events::FetchedRange& range, ReaderKind kind, std::string_view name) {
+  return {std::string(range.topic), range.partition, kind, std::string(name)};
+}
+
+bool is_assigned(const GroupView& group, const events::FetchedRange& range) {
+  return std::ranges::any_of(group.members, [&range](const kafka::MemberView& member) {
+    return member.client_id == range.client &&
+           std::ranges::any_of(member.partitions, [&range](const auto& one) {
+             return one.partition == range.partition && one.topic == range.topic;
+           });
+  });
+}
+
+bool resumes_at_commit(const GroupView& group, const events::FetchedRange& range) {
+  return range.offset > 0 && std::ranges::any_of(group.offsets, [&range](const GroupView::Offset& one) {
+           return one.offset == range.offset && one.partition == range.partition && one.topic == range.topic;
+         });
+}
+
+}  // namespace
+
+FetchWatch::FetchWatch(Cluster& cluster, Tracks& tracks)
+    : cluster_(cluster), tracks_(tracks), observation_(cluster.kernel().observers(), *this) {}
+
+void FetchWatch::forget_responses() {
+  for (auto& [connection, link] : links_) link.unsent.clear();
+}
+
+void FetchWatch::on_assignment(const events::Assignment& assignment) {
+  constexpr std::size_t kMostClients = 10'000;
+  constexpr std::size_t kMostGroups = 8;
+  if (groups_.size() >= kMostClients) groups_.clear();
+  std::vector<std::string>& groups = groups_[std::string(assignment.client)];
+  std::erase(groups, assignment.group);
+  if (groups.size() == kMostGroups) groups.erase(groups.begin());
+  groups.emplace_back(assignment.group);
+}
+
+void FetchWatch::on_offset_lookup(const events::OffsetLookup& lookup) {
+  lookups_.add(lookup, cluster_.kernel().now());
+}
+
+void FetchWatch::on_kafka_consumer_start(const events::KafkaConsumerStart& start) {
+  constexpr std::size_t kMostNames = 100'000;
+  if (simulated_.size() >= kMostNames) simulated_.clear();
+  simulated_.emplace(start.client);
+}
+
+// Such a consumer fetches again what a poll has not taken, so it reports its records by itself.
+bool FetchWatch::is_of_simulated_consumer(const events::FetchedRange& range) const {
+  return simulated_.contains(range.client) && !cluster_.streams().is_external(range.connection);
+}
+
+void FetchWatch::make_room() {
+  constexpr std::size_t kFewReaders = 256;
+  constexpr std::size_t kMostReaders = 200'000;
+  std::erase_if(links_, [this](const auto& one) { return !cluster_.streams().exists(one.first); });
+  readers_ = 0;
+  for (const auto& [connection, link] : links_) readers_ += link.readers.size();
+  if (readers_ > kMostReaders / 2) {
+    links_.clear();
+    readers_ = 0;
+  }
+  sweep_at_ = std::max(2 * readers_, kFewReaders);
+}
+
+// Whether another connection to the same broker may still be fetching for this track.
+bool FetchWatch::is_served(const Track& track, const events::FetchedRange& range) const {
+  return track.fetch.broker == range.log->identity().broker &&
+         cluster_.streams().exists(track.fetch.connection);
+}
+
+// A consumer goes on over another connection after a failure, or when the leader has moved.
+std::optional<TrackKey> FetchWatch::predecessor_of(const events::FetchedRange& range) const {
+  constexpr int kMostConsumers = 16;
+  const auto goes_on = [&](const Track& track, std::int64_t offset) {
+    return offset == range.offset && track.current < track.consumers.size() &&
+           track.consumers[track.current].name == range.client && !is_served(track, range);
+  };
+  const Tracks::Map& all = tracks_.all();
+  const auto groups_end = all.lower_bound(key_in(range, ReaderKind::consumer, ""));
+  for (auto one = all.lower_bound(key_in(range, ReaderKind::group, "")); one != groups_end; ++one) {
+    if (goes_on(one->second, one->second.position)) return one->first;
+  }
+  TrackKey alone = key_in(range, ReaderKind::consumer, range.client);
+  const auto oldest = all.lower_bound(alone);
+  alone.instance = last_instance_;
+  auto one = all.upper_bound(alone);
+  for (int seen = 0; one != oldest && seen < kMostConsumers; ++seen) {
+    const Track& track = (--one)->second;
+    // The last response may have been lost on its way.
+    if (goes_on(track, track.position) || goes_on(track, track.fetch.offset)) return one->first;
+  }
+  return std::nullopt;
+}
+
+// A member sends no OffsetFetch if the application gives it its offset, or if it only connects again.
+std::optional<TrackKey> FetchWatch::assigned_group_of(const events::FetchedRange& range) const {
+  const auto joined = groups_.find(range.client);
+  if (joined == groups_.end()) return std::nullopt;
+  std::optional<TrackKey> found;
+  for (const std::string& name : joined->second) {
+    const std::optional<GroupView> group = cluster_.group(name);
+    if (!group || !is_assigned(*group, range)) continue;
+    TrackKey key = key_in(range, ReaderKind::group, name);
+    const auto track = tracks_.all().find(key);
+    const bool has_reader = track != tracks_.all().end() && track->second.find(range.client) != nullptr &&
+                            is_served(track->second, range);
+    if (has_reader && !resumes_at_commit(*group, range)) continue;
+    if (found) return std::nullopt;
+    found = std::move(key);
+  }
+  return found;
+}
+
+TrackKey FetchWatch::owner_of(const events::FetchedRange& range) {
+  const auto lookup = lookups_.take(range, cluster_.kernel().now());
+  if (lookup && !lookup->group.empty()) return key_in(range, ReaderKind::group, lookup->group);
+  std::optional<TrackKey> known = lookup ? std::nullopt : predecessor_of(range);
+  if (!known) known = assigned_group_of(range);
+  if (known) return *std::move(known);
+  TrackKey alone = key_in(range, ReaderKind::consumer, range.client);
+  alone.instance = ++last_instance_;
+  return alone;
+}
+
+FetchWatch::Reader& FetchWatch::reader_of(Link& link, const events::FetchedRange& range) {
+  const Uuid& topic_id = range.log->identity().topic_id;
+  const auto [place, is_new] = link.readers.try_emplace({range.partition, topic_id});
+  Reader& reader = place->second;
+  if (is_new) {
+    ++readers_;
+    reader = {owner_of(range), topic_id};
+  } else if (reader.answered.end == range.offset) {
+    if (reader.key.kind == ReaderKind::group) lookups_.drop(range, reader.key.name);
+  } else if (const auto lookup = lookups_.take(range, cluster_.kernel().now());
+             lookup && !lookup->group.empty()) {
+    reader.key = key_in(range, ReaderKind::group, lookup->group);
+  }
+  return reader;
+}
+
+void FetchWatch::on_fetched_range(const events::FetchedRange& range) {
+  if (range.is_out_of_range || range.log == nullptr || is_of_simulated_consumer(range)) return;
+  if (readers_ >= sweep_at_) make_room();
+  Link& link = links_[range.connection];
+  if (std::exchange(link.correlation_id, range.correlation_id) != range.correlation_id) link.unsent.clear();
+  Reader& reader = reader_of(link, range);
+  reader.answered = {range.offset, range.end};
+  const Isolation isolation =
+      range.is_read_committed ? Isolation::read_committed : Isolation::read_uncommitted;
+  note_fetch(tracks_.of(reader.key, reader.topic_id), range.client,
+             {range.connection, range.log->identity().broker, range.offset, isolation}, range.log);
+  // A client that repeats its correlation id must not make the list grow.
+  if (range.end > range.offset && link.unsent.size() < link.readers.size()) link.unsent.push_back(&reader);
+}
+
+void FetchWatch::on_kafka_response(const events::KafkaResponse& event) {
+  const auto* const response = event.reply.body.get<kafka::FetchResponse>();
+  const auto link = response == nullptr ? links_.end() : links_.find(event.request.connection.id);
+  if (link == links_.end()) return;
+  std::vector<const Reader*>& unsent = link->second.unsent;
+  if (event.request.connection.client_left) unsent.clear();
+  auto next = unsent.begin();
+  // A rule may have replaced the records of some partitions by an error.
+  for (const auto& topic : response->responses) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.error_code != kafka::ErrorCode::kNone || !partition.records || partition.records->empty())
+        continue;
+      const auto found = std::find_if(next, unsent.end(), [&](const Reader* one) {
+        return one->key.partition == partition.partition_index &&
+               (one->topic_id == topic.topic_id || one->key.topic == topic.topic);
+      });
+      if (found == unsent.end()) continue;
+      note_delivery(tracks_.of((*found)->key, (*found)->topic_id), event.request.client_id,
+                    (*found)->answered);
+      next = std::next(found);
+    }
+  }
+  unsent.clear();
+}
+
+}  // namespace wt::cluster::deliveries
