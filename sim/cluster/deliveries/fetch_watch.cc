@@ -146,7 +146,7 @@ FetchWatch::Reader& FetchWatch::reader_of(Link& link, const events::FetchedRange
     if (reader.key.kind == ReaderKind::group) lookups_.drop(range, reader.key.name);
   } else if (const auto lookup = lookups_.take(range, cluster_.kernel().now());
              lookup && !lookup->group.empty()) {
-    reader.key = key_in(range, ReaderKind::group, lookup->group);
+    reader = {key_in(range, ReaderKind::group, lookup->group), topic_id};
   }
   return reader;
 }
@@ -160,7 +160,7 @@ void FetchWatch::on_fetched_range(const events::FetchedRange& range) {
   reader.answered = {range.offset, range.end};
   const Isolation isolation =
       range.is_read_committed ? Isolation::read_committed : Isolation::read_uncommitted;
-  note_fetch(tracks_.of(reader.key, reader.topic_id), range.client,
+  note_fetch(tracks_.of(reader.key, reader.topic_id, reader.hint), range.client,
              {range.connection, range.log->identity().broker, range.offset, isolation}, range.log);
   // A client that repeats its correlation id must not make the list grow.
   if (range.end > range.offset && link.unsent.size() < link.readers.size()) link.unsent.push_back(&reader);
@@ -170,7 +170,7 @@ void FetchWatch::on_kafka_response(const events::KafkaResponse& event) {
   const auto* const response = event.reply.body.get<kafka::FetchResponse>();
   const auto link = response == nullptr ? links_.end() : links_.find(event.request.connection.id);
   if (link == links_.end()) return;
-  std::vector<const Reader*>& unsent = link->second.unsent;
+  std::vector<Reader*>& unsent = link->second.unsent;
   if (event.request.connection.client_left) unsent.clear();
   auto next = unsent.begin();
   // A rule may have replaced the records of some partitions by an error.
@@ -183,8 +183,9 @@ void FetchWatch::on_kafka_response(const events::KafkaResponse& event) {
                (one->topic_id == topic.topic_id || one->key.topic == topic.topic);
       });
       if (found == unsent.end()) continue;
-      note_delivery(tracks_.of((*found)->key, (*found)->topic_id), event.request.client_id,
-                    (*found)->answered);
+      Reader& reader = **found;
+      note_delivery(tracks_.of(reader.key, reader.topic_id, reader.hint), event.request.client_id,
+                    reader.answered);
       next = std::next(found);
     }
   }

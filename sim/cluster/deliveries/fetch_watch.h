@@ -36,12 +36,13 @@ class FetchWatch final : public Observer {
     TrackKey key;
     Uuid topic_id{};
     Range answered{};
+    Tracks::Hint hint{};
   };
   struct Link {
     std::map<std::pair<std::int32_t, Uuid>, Reader> readers;
     // Those that have records in the response to this request, in its order.
     std::int32_t correlation_id = 0;
-    std::vector<const Reader*> unsent;
+    std::vector<Reader*> unsent;
   };
 
   bool is_of_simulated_consumer(const events::FetchedRange& range) const;

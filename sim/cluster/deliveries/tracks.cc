@@ -53,8 +53,18 @@ Track& Tracks::of(const TrackKey& key, const Uuid& topic_id) {
   return track;
 }
 
+Track& Tracks::of(const TrackKey& key, const Uuid& topic_id, Hint& hint) {
+  if (hint.track == nullptr || hint.removals != removals_ || hint.track->topic_id != topic_id) {
+    hint.track = &of(key, topic_id);
+    hint.removals = removals_;
+  }
+  hint.track->active_ns = cluster_.kernel().now();
+  return *hint.track;
+}
+
 void Tracks::make_room() {
   constexpr std::size_t kFewTracks = 64;
+  ++removals_;
   const controller::ImagePtr image = cluster_.image();
   std::erase_if(
       tracks_, [&image](const auto& one) { return is_of_deleted_topic(image.get(), one.first, one.second); });
@@ -80,6 +90,7 @@ void Tracks::truncate(const std::string& topic, std::int32_t partition, std::int
 }
 
 void Tracks::clear() {
+  ++removals_;
   tracks_.clear();
   sweep_at_ = 0;
   dropped_ = 0;

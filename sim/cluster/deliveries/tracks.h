@@ -72,12 +72,18 @@ class Tracks {
  public:
   static constexpr std::size_t kMostTracks = 10'000;
   using Map = std::map<TrackKey, Track>;
+  // It spares the search for one key and topic, until a track is removed.
+  struct Hint {
+    Track* track = nullptr;
+    std::uint64_t removals = 0;
+  };
 
   explicit Tracks(Cluster& cluster) : cluster_(cluster) {}
 
   // Adds the track if it is new, or if its topic is. The id is zero if it is not known. The result is valid
   // until the next call.
   Track& of(const TrackKey& key, const Uuid& topic_id);
+  Track& of(const TrackKey& key, const Uuid& topic_id, Hint& hint);
   // Other records will take the offsets from `end` on.
   void truncate(const std::string& topic, std::int32_t partition, std::int64_t end);
   void clear();
@@ -91,6 +97,7 @@ class Tracks {
   Cluster& cluster_;
   Map tracks_;
   std::size_t sweep_at_ = 0;
+  std::uint64_t removals_ = 0;
   std::int64_t dropped_ = 0;
 };
 

@@ -145,6 +145,22 @@ TEST_CASE("a Fetch belongs to the group of its OffsetFetch, also at the next lea
   CHECK(readings[0].delivered == cluster::deliveries::Ranges{{0, 3}});
 }
 
+TEST_CASE("a consumer that outlives a reset stays in its group, and has skipped nothing") {
+  DeliveryRig rig;
+  rig.write(2);
+  rig.add_raw_consumer("app");
+  rig.look_up("app", "billing");
+  rig.fetch("app", 0);
+  rig.run("reset");
+  rig.write();
+  rig.fetch("app", 2);
+  const auto readings = cluster::deliveries::account_of(rig.simulated.cluster()).readings;
+  REQUIRE(readings.size() == 1);
+  CHECK(readings[0].key.name == "billing");
+  CHECK(readings[0].delivered == cluster::deliveries::Ranges{{2, 3}});
+  CHECK(readings[0].skipped.empty());
+}
+
 TEST_CASE("records in a response that a rule has lost or replaced were not delivered") {
   DeliveryRig rig;
   rig.write(2);
