@@ -43,6 +43,17 @@ std::vector<std::string> diagnosis_lines(const std::string& paragraph) {
   return search::wrapped_lines(text, search::kReportColumns - 4, SIZE_MAX);
 }
 
+std::vector<std::string> wrapped_deliveries(const std::vector<std::string>& account) {
+  if (account.empty()) return {};
+  std::vector<std::string> lines{"deliveries:"};
+  for (const std::string& reader : account) {
+    const char* indent = "  ";
+    for (const std::string& line : search::wrapped_lines(reader, search::kReportColumns - 8, SIZE_MAX))
+      lines.push_back(std::exchange(indent, "    ") + line);
+  }
+  return lines;
+}
+
 // A test that hangs or crashes is killed before its cluster can end the recording, and `report` and `replay`
 // would call that one partial. It has the whole run, so its replay is recorded instead.
 std::string with_end(const std::string& recording) {
@@ -113,7 +124,10 @@ void add_diagnosis(search::Outcome& outcome, const std::function<std::string()>&
   };
   const StatusOr<RunReport> report =
       report_run(outcome.recording, {.form = ReportOptions::Form::text, .usual_run = usual_run});
-  if (report.ok()) std::ranges::copy(diagnosis_lines(report->diagnosis), back_inserter(outcome.timeline));
+  if (report.ok()) {
+    std::ranges::copy(diagnosis_lines(report->diagnosis), back_inserter(outcome.timeline));
+    std::ranges::copy(wrapped_deliveries(report->deliveries), back_inserter(outcome.timeline));
+  }
   const std::string& test = outcome.verdict.test;
   outcome.recording =
       save_recording(with_end(search::read_file(outcome.recording)), test.empty() ? "command" : test)
