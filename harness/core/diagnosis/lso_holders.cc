@@ -14,9 +14,11 @@ namespace {
 
 constexpr const char* kLacksMarker = ", which has ended but lacks its marker";
 
-std::string next_check_text(const kafka::TransactionCoordinator& coordinator) {
-  return "aborts it at its next check, which comes within " +
-         rough_duration(from_ms(coordinator.settings().time_out_check_interval_ms));
+std::string next_check_text(const kafka::TransactionShard& shard, const Kernel& kernel) {
+  const std::optional<TimeNs> check_ns = shard.next_check_ns();
+  if (!check_ns) return "has yet to store the abort";
+  return absl::StrCat("aborts it at its next check, at ", moment_text(*check_ns, kernel.epoch()),
+                      ", which is in ", rough_duration(*check_ns - kernel.now()));
 }
 
 }  // namespace
@@ -37,7 +39,7 @@ LsoHolders::LsoHolders(cluster::Cluster& cluster) : cluster_(cluster) {
         if (!is_decided && now_ms >= entry.now.start_ms + entry.now.timeout_ms)
           holder.overdue = overdue_text(
               entry.now.timeout_ms, id,
-              entry.pending ? "is still storing a change of it" : next_check_text(service->transactions()));
+              entry.pending ? "is still storing a change of it" : next_check_text(shard, cluster.kernel()));
         of_kafka_[entry.now.producer.id] = std::move(holder);
       });
     }

@@ -1,12 +1,13 @@
 #include "sim/cluster/commands/client_jobs.h"
 
+#include "sim/clients/pulsar_client.h"
 #include "sim/controller/names.h"
 
 namespace wt::cluster::commands {
 namespace {
 
 // A recording of format 1 holds a hash of these sentences, so it would differ from its replay if they
-// changed.
+// changed. harness/core/journal/response_hash.h undoes the one change that there has been.
 std::string failure_message(const clients::Job& job, const clients::Result& result) {
   if (result.error == kafka::ErrorCode::kInvalidRequest &&
       job.operations.front().kind == clients::Operation::Kind::transform)
@@ -18,9 +19,12 @@ std::string failure_message(const clients::Job& job, const clients::Result& resu
   if (job.operations.front().kind == clients::Operation::Kind::pulsar_request)
     return result.pulsar_error.empty() ? "Only a pulsar_connection sends such requests."
                                        : "Nothing of that kind came in time, or the connection has ended.";
-  if (job.operations.front().kind != clients::Operation::Kind::request)
-    return result.unknown ? "The client gave up; whether it was carried out is not known."
-                          : "The client was refused.";
+  if (job.operations.front().kind != clients::Operation::Kind::request) {
+    if (result.unknown) return "The client gave up; whether it was carried out is not known.";
+    const bool has_timed_out = result.error == kafka::ErrorCode::kRequestTimedOut ||
+                               result.pulsar_error == clients::pulsar_timeout().pulsar_error;
+    return has_timed_out ? "The client's call timed out." : "The client was refused.";
+  }
   if (result.unknown)
     return "No answer came in time, or the connection ended, as it does for a version that the broker does "
            "not offer.";

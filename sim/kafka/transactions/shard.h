@@ -71,6 +71,8 @@ class TransactionShard final : public broker::LogFollower,
   }
   // Of a transaction whose end is decided: where its marker is not written yet.
   std::vector<TransactionPartition> without_marker(std::string_view id) const;
+  // When it next looks for transactions whose time is over. It is empty if none can be.
+  std::optional<TimeNs> next_check_ns() const { return check_ ? std::optional(check_ns_) : std::nullopt; }
   // Aborts an open transaction as if its time were over; false when nothing is open under the id.
   bool abort(std::string_view id);
   // A partition may have another leader, or be gone.

@@ -17,9 +17,13 @@ TEST_CASE("an overdue Kafka transaction waits for its coordinator's next check")
   CHECK_THAT(rig.at_the_end(),
              Contains(absl::StrCat("Its timeout of ", view->timeout_ms / 1000,
                                    " s is over, and its coordinator, broker ", view->coordinator,
-                                   ", aborts it at its next check, which comes within 10.0 s.")));
+                                   ", aborts it at its next check, at ")));
+  const std::string overdue = rig.at_the_end();
+  const std::string before = "next check, at ";
+  const std::size_t from = overdue.find(before) + before.size();
+  const std::string moment = overdue.substr(from, overdue.find(',', from) - from);
   rig.pass(10);
-  CHECK_THAT(rig.at_the_end(), Contains("timed out at") && !Contains("LSO"));
+  CHECK_THAT(rig.at_the_end(), Contains("timed out at " + moment) && !Contains("LSO"));
 }
 
 TEST_CASE("an overdue Pulsar transaction is named while its coordinator cannot store the abort") {

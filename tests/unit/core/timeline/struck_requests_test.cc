@@ -1,4 +1,5 @@
 // A request that a rule has struck is in the timeline, however routine it is.
+#include "harness/core/journal/response_hash.h"
 #include "tests/unit/core/diagnosis/rig.h"
 
 namespace wt::harness::diagnosis_test {
@@ -48,6 +49,21 @@ TEST_CASE("a failure's text has each partition's offsets, LSO, HW and LEO") {
   rig.write();
   rig.begin();
   CHECK_THAT(rig.timeline.failure_text(), Contains(", epoch 0, offsets 0 to 1, LSO 1, HW 2, LEO 2\n"));
+}
+
+TEST_CASE("a poll that times out is not called refused, and has the hash that it had in format 1") {
+  Rig rig;
+  rig.run("add_client", std::string(R"("name":"c",)") +
+                            GENERATE(R"("pulsar_consumer":{"topic":"orders","subscription":"mail"})",
+                                     R"("kafka_consumer":{})"));
+  std::string result = rig.execute(R"({"do":"poll","client":"c","topic":"orders","count":1,"wait_ms":100})");
+  rig.pass(2);
+  if (const cluster::json::object response = cluster::parse_answer(result); response.contains("pending"))
+    result = rig.simulated.query(cluster::json::serialize(
+        cluster::json::object{{"get", "operation"}, {"id", response.at("pending")}}));
+  REQUIRE_THAT(result, Contains("The client's call timed out."));
+  CHECK(hash_response(result, 1) == hash_bytes(absl::StrReplaceAll(result, {{"The client's call timed out.",
+                                                                             "The client was refused."}})));
 }
 
 TEST_CASE("a long message keeps the reason at its end") {
