@@ -9,6 +9,7 @@ namespace {
 
 using namespace wt;
 using namespace wt::harness::oracle;
+using wt::harness::oracle::Observation;
 
 enum class Run : std::uint8_t { calm, reversed, redelivered, wrong };
 
