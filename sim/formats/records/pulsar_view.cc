@@ -45,12 +45,15 @@ class Projection {
     ByteWriter content;
     RecordView record;
     std::int32_t next = 0;
+    std::optional<Slice> first_key;
     while (records.next(record)) {
+      const bool is_first = next == 0;
       for (; next < record.offset_delta; ++next) add_gap(content);
       const auto word = static_cast<std::size_t>(next) / 64;
       if (word < filled.size()) filled[word] |= static_cast<std::int64_t>(std::uint64_t{1} << (next % 64));
       SingleMessageMetadata metadata;
       describe(record, metadata);
+      if (is_first) first_key = metadata.ordering_key;
       metadata.sequence_id = sequence_of(record);
       metadata.payload_size = record.value ? static_cast<std::int32_t>(record.value->size()) : 0;
       append_batched_message(content, metadata, record.value.value_or(std::span<const std::uint8_t>()));
@@ -62,6 +65,7 @@ class Projection {
     metadata.uncompressed_size = static_cast<std::uint32_t>(content.size());
     out.push_back(finish(metadata, content.to_slice(), 0, 0));
     out.back().filled = std::move(filled);
+    out.back().first_key = std::move(first_key);
   }
 
   // A record keeps its place when compaction takes those before it.

@@ -24,6 +24,8 @@ struct PulsarView {
   bool is_chunk = false;
   std::uint32_t crc = 0;
   Slice payload;  // metadata size, metadata, messages
+  // Key_Shared routes a converted Kafka batch by this, because the batch's own metadata has no key.
+  std::optional<Slice> first_key;
 };
 
 // In ascending order of their ordinals; empty when there is nothing to show.
