@@ -95,14 +95,6 @@ PulsarEvents::ClientKey PulsarEvents::client_key(std::uint64_t connection,
           command.producer_id.value_or(command.consumer_id.value_or(0))};
 }
 
-// CONNECT has no request id, and its error has the greatest one.
-PulsarEvents::RequestKey PulsarEvents::request_key(std::uint64_t connection,
-                                                   const pulsar::CommandFields& command) {
-  if (!command.producer_id || command.request_id)
-    return {connection, false, command.request_id.value_or(~std::uint64_t{0}), 0};
-  return {connection, true, *command.producer_id, std::max(command.sequence_id, command.highest_sequence_id)};
-}
-
 void PulsarEvents::on_pulsar_arrival(const events::PulsarArrival& event) {
   const pulsar::CommandSubject& subject = event.subject;
   const pulsar::CommandFields& command = subject.command;
@@ -132,7 +124,7 @@ void PulsarEvents::on_pulsar_arrival(const events::PulsarArrival& event) {
   if (!line.routine || in_full_) line.id = events_.add(line).id;
   if (!command.has_response()) return;
   if (waiting_.size() >= kMostWaiting) give_up(waiting_.extract(waiting_.begin()).mapped());
-  waiting_.emplace(request_key(subject.connection, command), std::move(line));
+  waiting_.emplace(RequestKey(subject.connection, messaging::exchange_id_of(command)), std::move(line));
 }
 
 void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
@@ -145,8 +137,9 @@ void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
   const std::string place = place_of(site.topic, site.partition, site.group);
   const std::string what = printable(place.empty() ? name : name + " " + place);
   bool is_listed = false;
-  for (auto one = waiting_.lower_bound({site.connection, false, 0, 0});
-       one != waiting_.end() && std::get<0>(one->first) == site.connection && !std::get<1>(one->first);
+  for (auto one = waiting_.lower_bound({site.connection, {}});
+       one != waiting_.end() && one->first.first == site.connection &&
+       std::holds_alternative<std::uint64_t>(one->first.second);
        ++one) {
     TimelineEvent& waiting = one->second;
     if (waiting.what != what) continue;
@@ -176,7 +169,7 @@ void PulsarEvents::on_pulsar_response(const events::PulsarResponse& event) {
 
 void PulsarEvents::complete(std::uint64_t connection, const pulsar::Frame& response) {
   const pulsar::CommandFields fields = pulsar::fields_of(response);
-  const RequestKey key = request_key(connection, fields);
+  const RequestKey key(connection, messaging::exchange_id_of(fields));
   const auto found = waiting_.lower_bound(key);
   if (found == waiting_.end() || found->first != key) return;
   TimelineEvent waiting = std::move(waiting_.extract(found).mapped());
@@ -248,8 +241,8 @@ void PulsarEvents::on_connection_end(const events::ConnectionEnd& end) {
 
 void PulsarEvents::give_up_lost() {
   for (const std::uint64_t connection : std::exchange(ended_, {})) {
-    for (auto at = waiting_.lower_bound({connection, false, 0, 0});
-         at != waiting_.end() && std::get<0>(at->first) == connection; at = waiting_.erase(at))
+    for (auto at = waiting_.lower_bound({connection, {}});
+         at != waiting_.end() && at->first.first == connection; at = waiting_.erase(at))
       give_up(at->second);
     clients_.erase(clients_.lower_bound({connection, false, 0}),
                    clients_.lower_bound({connection + 1, false, 0}));

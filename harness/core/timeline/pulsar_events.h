@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/core/messaging/pulsar_commands.h"
 #include "harness/core/timeline/event.h"
 #include "sim/cluster/cluster.h"
 #include "sim/faults/events.h"
@@ -42,11 +43,9 @@ class PulsarEvents final : public Observer {
   };
   // The connection, whether it is a producer, and its id.
   using ClientKey = std::tuple<std::uint64_t, bool, std::uint64_t>;
-  // The connection, whether it is a SEND, its producer or the request id, and its sequence id.
-  using RequestKey = std::tuple<std::uint64_t, bool, std::uint64_t, std::uint64_t>;
+  using RequestKey = std::pair<std::uint64_t, messaging::ExchangeId>;  // by connection
 
   static ClientKey client_key(std::uint64_t connection, const pulsar::CommandFields& command);
-  static RequestKey request_key(std::uint64_t connection, const pulsar::CommandFields& command);
   void complete(std::uint64_t connection, const pulsar::Frame& response);
   void give_up(const TimelineEvent& waiting);
   void add_notice(std::int32_t broker, std::uint64_t connection, const pulsar::Frame& notice);
