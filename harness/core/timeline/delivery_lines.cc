@@ -36,10 +36,10 @@ std::string reader_text(account::ReaderKind kind, const std::string& name) {
 
 // "a", "a and b", "a, b, c and 2 more"
 std::string few_of(std::vector<std::string> items) {
-  constexpr std::size_t kMostItems = 3;
-  if (items.size() > kMostItems + 1) {
-    const std::size_t left = items.size() - kMostItems;
-    items.resize(kMostItems);
+  constexpr std::size_t kMostNamed = 3;
+  if (items.size() > kMostNamed + 1) {
+    const std::size_t left = items.size() - kMostNamed;
+    items.resize(kMostNamed);
     items.push_back(absl::StrCat(left, " more"));
   }
   if (items.size() < 2) return absl::StrJoin(items, "");
