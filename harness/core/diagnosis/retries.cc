@@ -127,6 +127,21 @@ void Retries::drop_displaced(Sends& sends, const broker::Partition& leader,
   });
 }
 
+// A client may repeat its correlation id, so a request that has its response comes last. That one can still
+// be appended after a timeout, but not by the fast path, which has no arrival and never sets `appended`.
+Retries::Sends::iterator Retries::request_of(Sends& sends, const broker::AdmissionOptions& sender) {
+  auto answered = sends.end();
+  if (sender.appended == nullptr) return answered;
+  for (auto one = sends.begin(); one != sends.end(); ++one) {
+    if (one->connection != sender.connection || one->correlation_id != sender.correlation_id ||
+        one->place.offset >= 0)
+      continue;
+    if (one->response == Response::none) return one;
+    answered = one;
+  }
+  return answered;
+}
+
 void Retries::on_append(const events::Append& event) {
   const broker::Partition& leader = event.leader;
   const formats::Entry& entry = event.entry;
@@ -140,10 +155,7 @@ void Retries::on_append(const events::Append& event) {
   if (sender.connection == 0 || entry.header.kind != formats::PayloadKind::kKafkaBatch ||
       entry.header.producer_id >= 0)
     return;
-  const auto own = std::ranges::find_if(sends, [&sender](const Send& one) {
-    return one.connection == sender.connection && one.correlation_id == sender.correlation_id &&
-           one.place.offset < 0;
-  });
+  const auto own = request_of(sends, sender);
   const bool has_arrived = own != sends.end();
   Send now;
   if (has_arrived) {

@@ -78,6 +78,7 @@ class Retries final : public Observer {
   void remember(std::uint64_t partition, Send send);
   static void drop_displaced(Sends& sends, const broker::Partition& leader,
                              const formats::EntryHeader& entry);
+  static Sends::iterator request_of(Sends& sends, const broker::AdmissionOptions& sender);
   bool is_in_doubt(const Send& send) const;
   bool is_retry(Send& earlier, Send& now) const;
   void compare(Sends& sends, Send& now, const broker::Partition& leader, const formats::EntryHeader& entry);

@@ -1,5 +1,8 @@
 // The duplicates and reorderings that the diagnosis finds when they are appended.
 #include "absl/strings/str_cat.h"
+#include "sim/formats/records/record_batch.h"
+#include "sim/kafka/wire/frame.h"
+#include "sim/kafka/wire/messages/produce.h"
 #include "tests/unit/core/diagnosis/rig.h"
 
 namespace wt::harness::diagnosis_test {
@@ -17,6 +20,39 @@ struct RawWriter : Rig {
                          value, R"("],"timestamp":)", timestamp, "}}]}]}"));
   }
   void strike(const std::string& fault) { run("add_rule", R"("api":"Produce","once":true,)" + fault); }
+};
+
+// A client on one connection whose requests all have the correlation id 0.
+struct UncountingWriter : Rig {
+  UncountingWriter() {
+    // A recording would lack this connection.
+    if (const auto ended = std::move(recorder)) ended->finish();
+    cluster::Cluster& cluster = simulated.cluster();
+    const NodeId leader = cluster.broker_node(cluster.partition("orders", 0)->leader);
+    connection = cluster.streams().external_connect(cluster.outside_node(), leader).value();
+  }
+  void produce(const std::string& value) {
+    formats::BatchBuilder batch((formats::BatchOptions()));
+    formats::NewRecord record;
+    record.value = value;
+    record.timestamp_ms = 1;
+    batch.add(record);
+    kafka::ProduceRequest request;
+    request.acks = -1;
+    request.timeout_ms = 1000;
+    auto& topic = request.topic_data.emplace_back();
+    topic.name = "orders";
+    topic.partition_data.emplace_back().records = SliceList{batch.build()};
+    kafka::RequestHeader header;
+    header.request_api_key = kafka::kProduceKey;
+    header.request_api_version = 9;
+    header.client_id = "shop";
+    const auto bytes = kafka::encode_request(*kafka::find_api(kafka::kProduceKey), header, &request);
+    simulated.streams().external_write(connection, flatten(bytes.value()));
+    pass(1);
+  }
+
+  ConnectionId connection = 0;
 };
 
 constexpr const char* kLosesResponse = R"("point":"kafka.request.received","action":"close_after")";
@@ -110,6 +146,20 @@ TEST_CASE("a retry is named if later batches have overtaken it") {
                               "offsets 1 to 2 overtook the retry at offset 3, whose first request got "
                               "NOT_ENOUGH_REPLICAS at 5.0 s, and enable.idempotence is off."
                             : ""));
+}
+
+TEST_CASE("a refused request is not taken for a later one with its correlation id") {
+  UncountingWriter rig;
+  // While a rule is left, no request takes the fast path.
+  if (GENERATE(false, true))
+    rig.run("add_rule", R"("api":"Produce","point":"kafka.request.received","action":"observe")");
+  rig.run("add_rule", absl::StrCat(R"("api":"Produce","once":true,)", kRefuses));
+  const bool is_overtaken = GENERATE(false, true);
+  for (const char* const value : {"a", is_overtaken ? "b" : "a", is_overtaken ? "a" : "b"})
+    rig.produce(value);
+  REQUIRE(rig.simulated.cluster().partition("orders", 0)->leo == 2);
+  CHECK_THAT(rig.flows(),
+             Catch::Matches(is_overtaken ? "flow.reordered: .* overtook the retry at offset 1, .*" : ""));
 }
 
 TEST_CASE("batches that all fail and are retried in order are not reordered") {
