@@ -56,6 +56,24 @@ class Pauses(Delays):
         self.assertIn("fails if", again[0].stdout)
         self.outside(PROGRAM, "replay", re.search(r"wavetank report (\S+)", words)[1])
 
+    def test_diagnosis_leaves_out_what_also_holds_in_a_run_that_passes(self):
+        words = self.sweep(self.script("""
+            for group in 'monitor', 'service':
+                control('create_topic', name=group)
+                control('write_records', topic=group, records=[{'value': 'a'}])
+                control('add_client', name=group, kafka_consumer={'group': group, 'topics': [group]})
+                control('poll', client=group, count=1)
+                control('commit', client=group)
+            control('write_records', topic='monitor', records=[{'value': 'b'}])
+            is_late = max(took_ms() for _ in range(4)) > 300
+            if is_late: control('write_records', topic='service', records=[{'value': 'b'}])
+            time.sleep(60)
+            ask()
+            assert not is_late"""), code=1)
+        explanation = words[words.index("fails if"):]
+        self.assertIn("The group service has made no progress", explanation)
+        self.assertNotIn("The group monitor", explanation)
+
     def test_no_pause_exceeds_the_bound_and_a_pass_counts_them(self):
         command = self.script("assert sum(took_ms() for _ in range(5)) < 3 * 200 + 150; open('state', 'x')")
         self.sweep(command, code=0, delay="200ms", seeds=30)
