@@ -5,6 +5,11 @@
 #include "sim/broker/isolation.h"
 
 namespace wt::cluster {
+namespace {
+
+constexpr int kMostEntries = 1000;
+
+}  // namespace
 
 const broker::Partition* leader_log(Cluster& cluster, const controller::TopicState& topic,
                                     std::int32_t number) {
@@ -38,7 +43,6 @@ std::optional<formats::EntryHeader> cached_header(const broker::Partition& log, 
 }
 
 bool may_hold_record(const broker::Partition& log, std::int64_t from, std::int64_t to, Isolation isolation) {
-  constexpr int kMostEntries = 1000;
   from = std::max(from, log.log_start_offset());
   for (int entries = 0; from < to; ++entries) {
     const auto header = cached_header(log, from, false);
@@ -48,6 +52,16 @@ bool may_hold_record(const broker::Partition& log, std::int64_t from, std::int64
                            broker::is_hidden(log, *header, broker::TransactionKind::kafka);
     if (!header->control && !is_hidden) return true;
     from = header->next_offset();
+  }
+  return false;
+}
+
+bool may_hold_message(const broker::Partition& log, std::int64_t from, std::int64_t to) {
+  for (int entries = 0; from < to; ++entries) {
+    const auto header = from < log.ordinals().start ? std::nullopt : cached_header(log, from, true);
+    if (!header || entries == kMostEntries) return true;
+    if (!header->control && !broker::is_hidden(log, *header, broker::TransactionKind::pulsar)) return true;
+    from = header->next_ordinal();
   }
   return false;
 }

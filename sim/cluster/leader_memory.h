@@ -23,5 +23,7 @@ std::optional<formats::EntryHeader> cached_header(const broker::Partition& log, 
 enum class Isolation : std::uint8_t { read_uncommitted, read_committed };
 // Returns false only if it is certain that a consumer gets no record from the offsets in [from, to).
 bool may_hold_record(const broker::Partition& log, std::int64_t from, std::int64_t to, Isolation isolation);
+// The same for a Pulsar consumer and ordinals.
+bool may_hold_message(const broker::Partition& log, std::int64_t from, std::int64_t to);
 
 }  // namespace wt::cluster

@@ -80,10 +80,12 @@ std::string repeats_text(const account::Reading& reading) {
 std::string holders_text(const account::Reading& reading, const Kernel& kernel) {
   std::vector<std::string> items;
   items.reserve(reading.holders.size());
+  const char* const without_fetch = reading.is_complete ? "no fetch" : "no known fetch";
   for (const auto& [name, fetch_ns] : reading.holders) {
     items.push_back(absl::StrCat(
         name.empty() ? "a consumer without a name" : name, " (",
-        fetch_ns < 0 ? "no fetch" : "last fetch at " + seconds_text(fetch_ns - kernel.epoch()) + " s", ")"));
+        fetch_ns < 0 ? without_fetch : "last fetch at " + seconds_text(fetch_ns - kernel.epoch()) + " s",
+        ")"));
   }
   return "held by " + few_of(std::move(items));
 }

@@ -129,16 +129,23 @@ class Accountant {
     return found;
   }
 
-  // Only a Fetch has a position. The others get records out of order, and never get markers.
+  // A share group and a subscription get records out of order, so a gap alone is no skip.
   Ranges skipped_by(const TrackKey& key, const Track& track, const Ranges& delivered) const {
     const std::int64_t exact_from = track.delivered.exact_from();
     Ranges before;
     append(before, {exact_from > 0 ? track.start : track.stored_from, track.start});
     Ranges skipped = without(before, delivered);
-    if (key.kind != ReaderKind::group && key.kind != ReaderKind::consumer) return skipped;
+    if (key.kind == ReaderKind::share_group) return skipped;
     Ranges passed;
     append(passed, {std::max(track.start, exact_from), track.position});
     passed = without(passed, delivered);
+    if (key.kind == ReaderKind::subscription) {
+      for (const Range range : passed) append(skipped, range);
+      std::erase_if(skipped, [this](Range one) {
+        return log_ != nullptr && !may_hold_message(*log_, one.first, one.end);
+      });
+      return skipped;
+    }
     for (const Track::Consumer& member : track.consumers) {
       if (key.kind != ReaderKind::group || passed.empty()) break;
       for (const Track* const other : namesakes(key, member.name))
@@ -158,7 +165,7 @@ class Accountant {
 
   void add_group(Reading& reading, const Track& track) {
     const GroupPlace* const place = place_of(reading);
-    reading.waiting = waiting_from(track.position);
+    if (track.position >= 0) reading.waiting = waiting_from(track.position);
     if (place == nullptr) return;
     reading.unacknowledged =
         with_records(without(reading.delivered, {{-1, std::max<std::int64_t>(place->committed, 0)}}));

@@ -106,32 +106,57 @@ std::optional<TrackKey> FetchWatch::predecessor_of(const events::FetchedRange& r
 }
 
 // A member sends no OffsetFetch if the application gives it its offset, or if it only connects again.
-std::optional<TrackKey> FetchWatch::assigned_group_of(const events::FetchedRange& range) const {
+std::vector<std::string> FetchWatch::assigned_groups_of(const events::FetchedRange& range) const {
   const auto joined = groups_.find(range.client);
-  if (joined == groups_.end()) return std::nullopt;
-  std::optional<TrackKey> found;
+  if (joined == groups_.end()) return {};
+  std::vector<std::string> found;
   for (const std::string& name : joined->second) {
     const std::optional<GroupView> group = cluster_.group(name);
     if (!group || !is_assigned(*group, range)) continue;
-    TrackKey key = key_in(range, ReaderKind::group, name);
-    const auto track = tracks_.all().find(key);
+    const auto track = tracks_.all().find(key_in(range, ReaderKind::group, name));
     const bool has_reader = track != tracks_.all().end() && track->second.find(range.client) != nullptr &&
                             is_served(track->second, range);
-    if (has_reader && !resumes_at_commit(*group, range)) continue;
-    if (found) return std::nullopt;
-    found = std::move(key);
+    if (!has_reader || resumes_at_commit(*group, range)) found.push_back(name);
   }
   return found;
 }
 
+// Whether a lone consumer has received records before the offset of the Fetch.
+bool FetchWatch::follows_lone_consumer(const events::FetchedRange& range) const {
+  const Tracks::Map& all = tracks_.all();
+  return std::any_of(all.lower_bound(key_in(range, ReaderKind::consumer, "")),
+                     all.lower_bound(key_in(range, ReaderKind::share_group, "")), [&range](const auto& one) {
+                       const auto& runs = one.second.delivered.runs();
+                       return !runs.empty() && runs.front().range.first < range.offset;
+                     });
+}
+
+void FetchWatch::begin_without_skip(const TrackKey& key, const events::FetchedRange& range) {
+  Track& track = tracks_.of(key, range.log->identity().topic_id);
+  if (track.start < 0) track.begin(range.offset, range.offset);
+}
+
+// A consumer that is given its partitions and offsets counts as a lone one, but may have made the commit.
+TrackKey FetchWatch::group_at(const events::FetchedRange& range, const OffsetLookups::Lookup& lookup) {
+  TrackKey key = key_in(range, ReaderKind::group, lookup.group);
+  if (lookup.commit >= 0 && !tracks_.all().contains(key) && follows_lone_consumer(range))
+    begin_without_skip(key, range);
+  return key;
+}
+
 TrackKey FetchWatch::owner_of(const events::FetchedRange& range) {
   const auto lookup = lookups_.take(range, cluster_.kernel().now());
-  if (lookup && !lookup->group.empty()) return key_in(range, ReaderKind::group, lookup->group);
-  std::optional<TrackKey> known = lookup ? std::nullopt : predecessor_of(range);
-  if (!known) known = assigned_group_of(range);
-  if (known) return *std::move(known);
+  if (lookup && !lookup->group.empty()) return group_at(range, *lookup);
+  if (std::optional<TrackKey> known = lookup ? std::nullopt : predecessor_of(range)) return *std::move(known);
+  const std::vector<std::string> assigned = assigned_groups_of(range);
+  if (assigned.size() == 1) return key_in(range, ReaderKind::group, assigned.front());
+  // Any of these groups may go on as this lone consumer.
+  const std::vector<std::string>& rivals = lookup ? lookup->rivals : assigned;
+  for (const std::string& group : rivals)
+    tracks_.of(key_in(range, ReaderKind::group, group), range.log->identity().topic_id).lose_sight();
   TrackKey alone = key_in(range, ReaderKind::consumer, range.client);
   alone.instance = ++last_instance_;
+  if (lookup ? lookup->commit >= 0 : !rivals.empty()) begin_without_skip(alone, range);
   return alone;
 }
 
@@ -146,7 +171,7 @@ FetchWatch::Reader& FetchWatch::reader_of(Link& link, const events::FetchedRange
     if (reader.key.kind == ReaderKind::group) lookups_.drop(range, reader.key.name);
   } else if (const auto lookup = lookups_.take(range, cluster_.kernel().now());
              lookup && !lookup->group.empty()) {
-    reader = {key_in(range, ReaderKind::group, lookup->group), topic_id};
+    reader = {group_at(range, *lookup), topic_id};
   }
   return reader;
 }

@@ -51,7 +51,10 @@ class FetchWatch final : public Observer {
   TrackKey owner_of(const events::FetchedRange& range);
   bool is_served(const Track& track, const events::FetchedRange& range) const;
   std::optional<TrackKey> predecessor_of(const events::FetchedRange& range) const;
-  std::optional<TrackKey> assigned_group_of(const events::FetchedRange& range) const;
+  std::vector<std::string> assigned_groups_of(const events::FetchedRange& range) const;
+  bool follows_lone_consumer(const events::FetchedRange& range) const;
+  TrackKey group_at(const events::FetchedRange& range, const OffsetLookups::Lookup& lookup);
+  void begin_without_skip(const TrackKey& key, const events::FetchedRange& range);
 
   Cluster& cluster_;
   Tracks& tracks_;

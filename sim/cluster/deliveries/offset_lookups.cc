@@ -34,7 +34,13 @@ std::optional<OffsetLookups::Lookup> OffsetLookups::take(const events::FetchedRa
   for (const std::int64_t commit : {fetch.offset, std::int64_t{-1}}) {
     const auto first = std::ranges::find(lookups, commit, &Lookup::commit);
     if (first == lookups.end()) continue;
-    if (std::ranges::count(lookups, commit, &Lookup::commit) > 1) return Lookup{"", commit};
+    if (std::ranges::count(lookups, commit, &Lookup::commit) > 1) {
+      Lookup unclear{"", commit};
+      for (const Lookup& one : lookups) {
+        if (one.commit == commit) unclear.rivals.push_back(one.group);
+      }
+      return unclear;
+    }
     Lookup taken = std::move(*first);
     lookups.erase(first);
     if (lookups.empty()) lookups_.erase(found);

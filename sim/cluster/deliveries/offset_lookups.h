@@ -20,6 +20,7 @@ class OffsetLookups {
     std::string group;
     std::int64_t commit = -1;
     TimeNs time_ns = 0;
+    std::vector<std::string> rivals{};  // the groups that fit, if there are several
   };
 
   void add(const events::OffsetLookup& lookup, TimeNs now_ns);

@@ -9,6 +9,12 @@ void Track::begin(std::int64_t at, std::int64_t first_stored) {
   stored_from = std::min(first_stored, at);
 }
 
+void Track::lose_sight() {
+  may_lack_past = true;
+  position = -1;
+  for (Consumer& one : consumers) one.fetched_ns = -1;
+}
+
 Track::Consumer& Track::turn_to(std::string_view name) {
   if (current < consumers.size() && consumers[current].name == name) return consumers[current];
   current = static_cast<std::size_t>(std::ranges::find(consumers, name, &Consumer::name) - consumers.begin());

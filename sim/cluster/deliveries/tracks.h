@@ -49,6 +49,8 @@ struct Track {
 
   // `first_stored` is the start of the log, or `at` if no record lies before that.
   void begin(std::int64_t at, std::int64_t first_stored);
+  // The reader may go on in another track, so its position and its last fetches are no longer known.
+  void lose_sight();
   // Makes that one `current`. It is called for each delivery, so the usual case is one comparison.
   Consumer& turn_to(std::string_view name);
   void hand_out(Range offsets);
@@ -56,10 +58,10 @@ struct Track {
 
   Uuid topic_id{};
   TimeNs active_ns = 0;
-  bool may_lack_past = false;  // An earlier track of this reader may have been dropped.
+  bool may_lack_past = false;  // Another track, or a dropped one, may have deliveries of this reader.
   std::int64_t start = -1;
   std::int64_t stored_from = -1;
-  std::int64_t position = -1;  // where a group or a lone consumer reads next
+  std::int64_t position = -1;  // where a Kafka reader reads next, or where a subscription was last put
   RangeCounts delivered;
   std::int64_t repeated_messages = 0;  // Only a subscription counts them.
   Fetch fetch;

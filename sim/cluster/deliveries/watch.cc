@@ -113,11 +113,13 @@ Track& Watch::track_of(const broker::Partition& log, std::string_view subscripti
 void Watch::on_subscription_start(const events::SubscriptionStart& start) {
   Track& track = track_of(start.leader, start.subscription);
   if (track.start < 0) track.begin(start.ordinal, start.earliest_ordinal);
+  track.position = start.ordinal;
 }
 
 void Watch::on_subscription_seek(const events::SubscriptionSeek& seek) {
   Track& track = track_of(seek.leader, seek.subscription);
   if (track.delivered.runs().empty()) track.begin(seek.ordinal, seek.leader.ordinals().start);
+  track.position = seek.ordinal;
 }
 
 void Watch::on_dispatch(const events::Dispatch& dispatch) {

@@ -37,6 +37,12 @@ struct DeliveryRig : diagnosis_test::Rig {
          absl::StrCat(R"("api":"OffsetFetch","version":5,"group":")", group, R"(","body":{"groupId":")",
                       group, R"(","topics":[{"name":"orders","partitionIndexes":[0]}]})"));
   }
+  void commit(const std::string& client, const std::string& group, int offset) {
+    tell(client, "request",
+         absl::StrCat(R"("api":"OffsetCommit","version":7,"group":")", group, R"(","body":{"groupId":")",
+                      group, R"(","topics":[{"name":"orders","partitions":[{"committedOffset":)", offset,
+                      "}]}]}"));
+  }
   void fetch(const std::string& client, int offset) {
     attempt(
         "request",
@@ -145,6 +151,44 @@ TEST_CASE("a Fetch belongs to the group of its OffsetFetch, also at the next lea
   CHECK(readings[0].delivered == cluster::deliveries::Ranges{{0, 3}});
 }
 
+TEST_CASE("a Fetch that fits several groups makes nobody skip or wait") {
+  DeliveryRig rig;
+  rig.write(2);
+  rig.add_raw_consumer("app");
+  rig.look_up("app", "billing");
+  rig.fetch("app", 0);
+  for (const char* const group : {"billing", "mail"}) rig.commit("app", group, 2);
+  rig.write();
+  rig.tell("app", "remove_client");
+  rig.add("app", R"("kafka_admin":{})");
+  for (const char* const group : {"billing", "mail"}) rig.look_up("app", group);
+  rig.fetch("app", 2);
+  CHECK(rig.lines().empty());
+  const auto readings = cluster::deliveries::account_of(rig.simulated.cluster()).readings;
+  REQUIRE(readings.size() == 3);
+  for (const std::size_t group : {0U, 1U}) {
+    CHECK_FALSE(readings[group].is_complete);
+    CHECK(readings[group].waiting.empty());
+  }
+  CHECK(readings[2].delivered == cluster::deliveries::Ranges{{2, 3}});
+}
+
+TEST_CASE("a group that begins at its commit has skipped records only if no lone consumer has read them") {
+  DeliveryRig rig;
+  rig.write(2);
+  for (const char* const name : {"first", "second"}) rig.add_raw_consumer(name);
+  const bool has_read = GENERATE(false, true);
+  if (has_read) rig.fetch("first", 0);
+  rig.commit("first", "billing", 2);
+  rig.look_up("second", "billing");
+  rig.fetch("second", 2);
+  CHECK(
+      rig.lines() ==
+      (has_read
+           ? Lines()
+           : Lines{"group billing, orders-0: began at offset 2; received nothing; skipped offsets 0 to 1"}));
+}
+
 TEST_CASE("a consumer that outlives a reset stays in its group, and has skipped nothing") {
   DeliveryRig rig;
   rig.write(2);
@@ -222,6 +266,37 @@ TEST_CASE("a subscription that began behind a message says so") {
   } else {
     CHECK(rig.lines().empty());
   }
+}
+
+TEST_CASE("a subscription that has jumped over a message says so") {
+  DeliveryRig rig;
+  rig.subscribe("c", "Exclusive");
+  rig.write();
+  rig.tell("c", "poll");
+  rig.tell("c", "acknowledge");
+  rig.tell("c", "remove_client");
+  rig.write();
+  const std::string path =
+      R"("path":"/admin/v2/persistent/public/default/orders-partition-0/subscription/mail)";
+  SECTION("by a seek") {
+    rig.run("pulsar_admin_request", R"("method":"POST",)" + path + R"(/resetcursor/9999999999999")");
+  }
+  SECTION("as a new one of the same name") {
+    rig.run("pulsar_admin_request", R"("method":"DELETE",)" + path + "\"");
+  }
+  rig.subscribe("c", "Exclusive", "latest");
+  CHECK_THAT(rig.only_line(),
+             StartsWith("subscription mail, orders-0: received entry 0; skipped entry 1; held"));
+}
+
+TEST_CASE("a subscription that began behind an aborted transaction has skipped nothing") {
+  DeliveryRig rig;
+  rig.begin();
+  rig.add_producer("new");
+  rig.tell("new", "begin_transaction");
+  rig.subscribe("c", "Exclusive", "latest");
+  REQUIRE(cluster::deliveries::account_of(rig.simulated.cluster()).readings.at(0).start == 2);
+  CHECK(rig.lines().empty());
 }
 
 TEST_CASE("a batch that comes again for one message is told with its messages") {
