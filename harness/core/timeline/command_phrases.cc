@@ -103,8 +103,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"request",
      "sends {api}[ v{version}][ to broker {broker}][ to the leader of {topic}[-{partition}]]"
      "[ to the coordinator of {group}][ to the coordinator of {transaction}][{body}]"},
-    {"pulsar_request", "sends {command}[{body}]"},
-    {"pulsar_request", "waits for a {receive}"},
+    {"pulsar_request", "sends {command}[{body}][, and takes the response {matching}]"},
+    {"pulsar_request", "waits for a {receive}[{matching}]"},
     {"delete_records", "deletes the records of {topic}[-{partition}][ before offset {offset}]"},
     {"run_program", "runs {operations}[ every {every_ms} ms]"},
     {"registry_request", "send[ {method}] {path} to the registry"},
@@ -240,9 +240,9 @@ class Wording {
     const value* const found = call_.if_contains({name.data(), name.size()});
     if (found == nullptr || is_absent(*found)) return false;
     mention(name);
-    // The body of a Kafka request may be JSON in a string.
+    // The body of a raw request, and the fields by which it chooses its response, may be JSON in a string.
     StatusOr<object> body = make_status(StatusCode::kNotFound, "");
-    if (name == "body" && found->is_string())
+    if ((name == "body" || name == "matching") && found->is_string())
       body = cluster::parse_object(cluster::view(found->get_string()));
     const std::string text = shortened(body.ok() ? text_of(*body) : text_of(*found), kMostMessage_bytes);
     if (text.starts_with('(') && !out.ends_with(' ')) out += ' ';
