@@ -70,6 +70,14 @@ class Reference(unittest.TestCase):
         self.assertEqual(set(), entries("older.html") & entries("cluster.html"))
         self.assertIn("Cluster::timeline", entries("cluster.html"))
 
+    def test_pages_read_as_the_headers_do(self):
+        text = {name: html.unescape(re.sub(r"<[^>]+>", "", (PAGES / f"{name}.html").read_text(encoding="utf-8")))
+                for name in ("catch2", "cluster", "types")}
+        self.assertFalse("layers-ok" in text["catch2"])
+        self.assertTrue("limit = 10'000" in text["cluster"])
+        self.assertTrue("limit = 64ULL * 1024 * 1024" in text["types"])
+        self.assertEqual(1, text["cluster"].count("What happened¶"))
+
 
 if __name__ == "__main__":
     unittest.main()

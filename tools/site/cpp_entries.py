@@ -36,6 +36,7 @@ def _comment(element: ElementTree.Element) -> str:
 def _tidy(code: str) -> str:
     """Turns Doxygen's spacing into that of the headers."""
     code = re.sub(r"(?<=\w<) | (?=>)", "", " ".join(code.split()))
+    code = re.sub(r"(?<=\d) '(?=\d)", "'", re.sub(r" \*(?=\d)", " * ", code))
     return re.sub(r" ([&*]+)(?= ?[A-Za-z_,)>]) ?(\w?)", lambda found: f"{found[1]} {found[2]}".rstrip(), code)
 
 

@@ -77,7 +77,9 @@ def members_of(owner: Entry, level: int) -> Iterator[str]:
     groups: dict[str, list[Entry]] = {}
     for member in owner.members:
         if member.kind not in ("variable", "value") and not member.name.endswith(f"::{VISITOR}"):
-            groups.setdefault(group_of(member), []).append(member)
+            # A nested type stands under a title of the class around it, which does not divide its own members.
+            title = group_of(member)
+            groups.setdefault("" if title == group_of(owner) else title, []).append(member)
     for title, members in groups.items():
         if title:
             yield f"{'#' * level} {prose(title[0].upper() + title[1:])}"

@@ -12,7 +12,7 @@ COMMENT = re.compile(r'^(?P<code>(?:[^"/\n]|"[^"\n]*"|/(?![/*]))*?)(?P<text>//.*
                      re.MULTILINE)
 MARKER = re.compile(r"^ *(?://|/\*|\*(?!/)) ?| ?\*/$", re.MULTILINE)
 GROUP = re.compile(r"^ *// --- (.*) ---$", re.MULTILINE)
-FOR_TOOLS = re.compile(r" *// (NOLINT|clang-format |namespace\b).*")
+FOR_TOOLS = re.compile(r" *// (NOLINT|layers-ok:|clang-format |namespace\b).*")
 AFTER_CONDITION = re.compile(r"^(#if\w* \w+) +/[/*].*", re.MULTILINE)
 
 
