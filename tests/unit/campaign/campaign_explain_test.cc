@@ -83,6 +83,19 @@ TEST_CASE("A search's diagnosis leaves out what also holds without faults") {
              Catch::Contains("by the transaction habit"));
 }
 
+TEST_CASE("A failure has the account of deliveries") {
+  const auto program = [](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    run.cluster().write("orders", {{"tea"}, {"jam"}});
+    sim::Consumer billing(run, "billing", {"orders"});
+    run.expect(billing.poll().empty(), "unexpected");
+  };
+  RecordedCampaign recorded;
+  CHECK_THAT(recorded.campaign.run_with(program, {}).failures.at(0).timeline,
+             Catch::Contains("deliveries:\n  group billing, orders-0: received offsets 0 to 1; has not "
+                             "committed offsets 0 to 1"));
+}
+
 TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
   RecordedCampaign recorded;
   const sim::Result result = recorded.campaign.run_with(send_few_orders, {refused_send(2), forgetting()});
