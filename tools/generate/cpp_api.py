@@ -8,7 +8,7 @@ SCALARS = {"bool": "bool", "int32": "std::int32_t", "int64": "std::int64_t", "de
 # These structs have gained members since their release, when they had so many (wavetank/bindings.h).
 RELEASED_MEMBERS = {"AddClientRequest": 7,
                     "BrokerState": 4, "DumpRequest": 3, "KafkaProducer": 6, "LoadRequest": 6, "LoggedRequest": 13,
-                    "PulsarProducer": 6, "SendRequest": 7}
+                    "PulsarProducer": 6, "PulsarRequestRequest": 5, "SendRequest": 7}
 
 HEAD = f"""// {NOTICE}
 //

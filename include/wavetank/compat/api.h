@@ -36,6 +36,12 @@ WAVETANK_BIND_ONLY(wavetank::api::SendRequest,
     &wavetank::api::SendRequest::value,
     &wavetank::api::SendRequest::header_list,
     &wavetank::api::SendRequest::base64);
+WAVETANK_BIND_ONLY(wavetank::api::PulsarRequestRequest,
+    &wavetank::api::PulsarRequestRequest::client,
+    &wavetank::api::PulsarRequestRequest::command,
+    &wavetank::api::PulsarRequestRequest::body,
+    &wavetank::api::PulsarRequestRequest::receive,
+    &wavetank::api::PulsarRequestRequest::wait_ms);
 WAVETANK_BIND_ONLY(wavetank::api::LoadRequest,
     &wavetank::api::LoadRequest::data,
     &wavetank::api::LoadRequest::data_base64,
