@@ -52,7 +52,8 @@ class Command(Search):
                 control('write_records', topic='service', records=[{'value': 'b'}])
                 while True: time.sleep(10)""")
         [finding] = self.search(command, f"--only={LOST} #1", code=6)["findings"]
-        diagnosis = " ".join(finding["timeline"])
+        diagnosis, deliveries = " ".join(finding["timeline"]).split("deliveries:")
+        self.assertIn("group service, service-0: received offset 0", deliveries)
         self.assertIn("The group service has made no progress", diagnosis)
         self.assertNotIn("monitor", diagnosis)
         self.assertIn("One fault causes it.", self.said)
