@@ -3336,8 +3336,8 @@ struct ReaderState {
   std::vector<PositionRange> waiting{};
   // The members or consumers that have the partition now.
   std::vector<PartitionHolder> holders{};
-  // It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
-  // asked. The lists may then lack ranges.
+  // It is false if old deliveries were dropped, if groups share a client id, or if the leader, the group or
+  // the subscription cannot be asked. The lists may then lack ranges.
   bool complete{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {

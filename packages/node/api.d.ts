@@ -2256,8 +2256,8 @@ export interface ReaderState {
   /** The members or consumers that have the partition now. */
   holders: Array<PartitionHolder>;
   /**
-   * It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
-   * asked. The lists may then lack ranges.
+   * It is false if old deliveries were dropped, if groups share a client id, or if the leader, the group or
+   * the subscription cannot be asked. The lists may then lack ranges.
    */
   complete: boolean;
 }

@@ -144,7 +144,8 @@ def check_failure_texts(tank, sentences):
 
 
 def check_deliveries(page):
-    page.eventually("/subscription mailer, mails-0: .* has not acknowledged entries 0 to 3/.test(deliveries.textContent)")
+    line = "subscription mailer, mails-0: .* has not acknowledged entries 0 to 3"
+    page.eventually(f"/{line}/.test(deliveries.textContent)")
     assert page.run("deliveries.checkVisibility()")
 
 

@@ -3538,8 +3538,8 @@ type ReaderState struct {
 	// The members or consumers that have the partition now.
 	Holders []PartitionHolder `json:"holders"`
 
-	// It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
-	// asked. The lists may then lack ranges.
+	// It is false if old deliveries were dropped, if groups share a client id, or if the leader, the group or
+	// the subscription cannot be asked. The lists may then lack ranges.
 	Complete bool `json:"complete"`
 }
 

@@ -1327,8 +1327,8 @@ class ReaderState(TypedDict):
     waiting: list[PositionRange]
     # The members or consumers that have the partition now.
     holders: list[PartitionHolder]
-    # It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
-    # asked. The lists may then lack ranges.
+    # It is false if old deliveries were dropped, if groups share a client id, or if the leader, the group or
+    # the subscription cannot be asked. The lists may then lack ranges.
     complete: bool
 
 

@@ -88,8 +88,8 @@ struct ReaderState {
     table.field("holders", holders, "The members or consumers that have the partition now.")
         .in_scenarios("holder", "PartitionHolder");
     table.field("complete", is_complete,
-                "It is false if old deliveries were dropped, or if the leader, the group or the subscription "
-                "cannot be asked. The lists may then lack ranges.");
+                "It is false if old deliveries were dropped, if groups share a client id, or if the leader, "
+                "the group or the subscription cannot be asked. The lists may then lack ranges.");
   }
 };
 

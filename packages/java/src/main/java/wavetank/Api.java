@@ -5741,8 +5741,8 @@ public final class Api {
     }
 
     /**
-     * It is false if old deliveries were dropped, or if the leader, the group or the subscription cannot be
-     * asked. The lists may then lack ranges.
+     * It is false if old deliveries were dropped, if groups share a client id, or if the leader, the group or
+     * the subscription cannot be asked. The lists may then lack ranges.
      */
     public boolean complete() {
       return get("complete", ApiObject::asBoolean);
