@@ -65,9 +65,11 @@ def commit():
 def join():
     write("a")
     mail = member("mail")
+    mail.subscribe(["orders", "claims"])
     assert mail.poll(60).value() == b"a"
     mail.commit(asynchronous=False)
-    wait_at(leader_of("__consumer_offsets"), lambda: (mail.subscribe(["orders", "claims"]), mail.poll(3)))
+    # A new topic would need its metadata first, for which the client may wait at the paused broker.
+    wait_at(leader_of("__consumer_offsets"), lambda: (mail.subscribe(["orders"]), mail.poll(3)))
     return mail
 
 
