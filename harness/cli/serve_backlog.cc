@@ -73,7 +73,8 @@ Backlog::Work Backlog::work_left() const {
   for (const ConnectionId id : simulated_.streams().connections_of(simulated_.outside_node()))
     work.unread_bytes +=
         simulated_.streams().external_backlog(id) + simulated_.cluster().read_ahead_bytes(id);
-  for (const auto& [id, produces] : produces_) work.produces += produces.waiting();
+  // Any other producer misses its response and retries, which a test of a restart may rely on.
+  for (const auto& [id, produces] : produces_) work.produces += produces.has_acks_0 ? produces.waiting() : 0;
   return work;
 }
 

@@ -25,8 +25,8 @@ class Backlog final : public Observer {
 
   // Call it before the simulation gets the input.
   void count(const ConnectionInput& input);
-  // Returns whether Produce requests wait while a rule holds something. The last save would then release them
-  // without waiting for them. Otherwise the rules should stay, for a run that resumes the recording.
+  // Returns whether requests with acks=0 wait while a rule holds something. The last save would then release
+  // them without waiting for them. Otherwise the rules should stay, for a run that resumes the recording.
   bool needs_rules_removed() const;
   // Returns by how much to advance the clock next, so that the brokers work the backlog off. Zero means that
   // they have done so, or make no progress.

@@ -426,6 +426,16 @@ class LastInput(Scratch):
         self.assertEqual(self.warning_after(self.DELAY, request * count, "--data", self.folder / "data"),
                          f"{count} Produce requests on 1 connection")
 
+    def test_a_stop_does_not_respond_to_a_held_request(self):
+        with serve("--brokers", 1, "--topic", "t", "--data", self.folder / "data") as cluster, \
+                socket.create_connection(cluster.addresses["kafka"].rsplit(":", 1), TIMEOUT_S) as link:
+            cluster.call("/v1/rules", {"point": "append.head.committed", "topic": "t", "action": "hold"})
+            link.sendall(self.produce_request(acks=1))
+            wait_until(lambda: cluster.call("/v1/rules")["rules"][0]["hits"])
+            self.assertEqual(cluster.stop(), 0)
+            with contextlib.suppress(ConnectionResetError):
+                self.assertEqual(link.recv(1), b"")
+
     def test_a_stop_without_data_counts_only_requests_that_get_no_response(self):
         self.assertEqual(self.warning_after(self.HOLD, self.produce_request() * 3),
                          "3 Produce requests on 1 connection")
