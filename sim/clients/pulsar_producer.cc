@@ -19,7 +19,7 @@ void PulsarProducer::ask_for_place(Link& link) {
   command.producer_name = common_.name;
   command.schema = common_.schema;
   link.schema_use = begin_schema_use(History::SchemaUse::Kind::write, common_.schema);
-  command.epoch = link.attempt;
+  command.epoch = link.attempt - 1;  // The epoch counts the reconnections.
   command.producer_access_mode = options_.access_mode;
   command.topic_epoch = parts_[link.partition].topic_epoch;
   if (history_ != nullptr) parts_[link.partition].asked = ++history_->last;

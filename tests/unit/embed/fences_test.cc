@@ -160,6 +160,7 @@ TEST_CASE("fences: a Pulsar producer loses its topic to its successor") {
   CHECK(fence.error == "ProducerFenced");
   CHECK(fence.epoch == 0);
   CHECK(fence.current_epoch == 1);
+  CHECK(tank.warnings().empty());
 }
 
 }  // namespace fences_test
