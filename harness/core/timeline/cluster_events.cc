@@ -143,7 +143,6 @@ void ClusterEvents::on_retention(const events::Retention& retention) {
 }
 
 void ClusterEvents::on_append_fenced(const events::AppendFenced& fence) {
-  if (faults_only_) return;
   const broker::PartitionIdentity& place = fence.leader.identity();
   const std::string what = absl::StrCat("is fenced by the storage, which takes no append to ", place.name(),
                                         " from leader epoch ", fence.leader_epoch);

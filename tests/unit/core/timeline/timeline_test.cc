@@ -212,6 +212,17 @@ TEST_CASE("the oldest events are dropped and counted") {
   CHECK_THAT(observed.timeline.failure_text(), Contains(std::to_string(events.dropped()) + " earlier lines"));
 }
 
+TEST_CASE("a timeline of faults shows that the storage fences a stale leader") {
+  Observed observed({.faults_only = true});
+  observed.run(R"({"do":"create_topic","name":"orders"})");
+  observed.run(R"({"do":"add_client","name":"shop","kafka_producer":{}})");
+  observed.run(R"({"do":"add_rule","point":"append.wal.durable","once":true,"action":"move_leader"})");
+  observed.run(
+      R"({"do":"add_rule","point":"append.head.before","once":true,"action":"delay","delay_ms":100})");
+  observed.run(R"({"do":"send","client":"shop","topic":"orders","value":["tea"]})");
+  CHECK_THAT(observed.timeline.failure_text(), Contains("is fenced by the storage"));
+}
+
 TEST_CASE("a scenario's timeline has its steps, their outcomes and what its faults did") {
   const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(R"(
     step { create_topic { name: "orders" partitions: 1 } }
