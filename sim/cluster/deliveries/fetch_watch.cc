@@ -71,6 +71,7 @@ void FetchWatch::make_room() {
   if (readers_ > kMostReaders / 2) {
     links_.clear();
     readers_ = 0;
+    tracks_.drop_all();
   }
   sweep_at_ = std::max(2 * readers_, kFewReaders);
 }

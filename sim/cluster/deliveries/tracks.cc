@@ -95,6 +95,12 @@ void Tracks::truncate(const std::string& topic, std::int32_t partition, std::int
   }
 }
 
+void Tracks::drop_all() {
+  const std::int64_t dropped = dropped_ + std::ssize(tracks_);
+  clear();
+  dropped_ = dropped;
+}
+
 void Tracks::clear() {
   ++removals_;
   tracks_.clear();

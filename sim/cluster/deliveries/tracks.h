@@ -88,6 +88,8 @@ class Tracks {
   Track& of(const TrackKey& key, const Uuid& topic_id, Hint& hint);
   // Other records will take the offsets from `end` on.
   void truncate(const std::string& topic, std::int32_t partition, std::int64_t end);
+  // Unlike after `clear`, the tracks that follow may lack their past.
+  void drop_all();
   void clear();
 
   const Map& all() const noexcept { return tracks_; }
