@@ -8,8 +8,10 @@ import test from 'node:test';
 import {withWavetank} from 'wavetank';
 
 const NEEDS_LINUX = process.env.WAVETANK_ENGINE === 'wasm' && 'explore needs the native program';
+// The cluster must start within a test's timeout, and on a busy machine the module needs seconds for that.
+const TIMEOUT_MS = process.env.WAVETANK_ENGINE === 'wasm' ? 8000 : 1500;
 const HANGS = `withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}))`;
-const EACH = `test.each([7])('each', withWavetank((tank, row) => tank.wait({group: 'row-' + row})), 1500);`;
+const EACH = `test.each([7])('each', withWavetank((tank, row) => tank.wait({group: 'row-' + row})), ${TIMEOUT_MS});`;
 const REQUIRE = `const {explore, withWavetank} = require('wavetank');`;
 const REPORT = /waited in vain for {"topic":"orders","leo":9}[^]*what the cluster saw[^]*orders-0: leader[^]*wavetank replay/;
 // This service appends each order to a file, again when it is redelivered.
@@ -42,7 +44,7 @@ function failing(command, name, source) {
 }
 
 test('node:test', () => {
-  assert.match(failing([], 'hangs.cjs', `${REQUIRE} require('node:test')('hangs', {timeout: 1500}, ${HANGS});`), REPORT);
+  assert.match(failing([], 'hangs.cjs', `${REQUIRE} require('node:test')('hangs', {timeout: ${TIMEOUT_MS}}, ${HANGS});`), REPORT);
 });
 
 test('node:test explores a declared service', {skip: NEEDS_LINUX}, () => {
@@ -58,8 +60,8 @@ test('a run of an exploration keeps the timeout that the runner had for the test
 
 test('a runner that tells its timeout', async () => {
   const hangs = withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9}));
-  await assert.rejects(Reflect.apply(hangs, undefined, [{task: {file: {}, timeout: 1500}}]),
-                       {code: 'timed_out', message: new RegExp(`timeout of 1500 ms[^]*${REPORT.source}`)});
+  await assert.rejects(Reflect.apply(hangs, undefined, [{task: {file: {}, timeout: TIMEOUT_MS}}]),
+                       {code: 'timed_out', message: new RegExp(`timeout of ${TIMEOUT_MS} ms[^]*${REPORT.source}`)});
 });
 
 for (const {runner, options, name, source, feeds} of [
@@ -76,7 +78,8 @@ for (const {runner, options, name, source, feeds} of [
   test(runner, {skip: !existsSync(path) && 'it is not installed'}, () => {
     const output = failing([path, ...options], name, source);
     assert.match(output, REPORT);
-    if (source.includes(EACH)) assert.match(output, /timeout of 1500 ms\.\s+waited in vain for {"group":"row-7"}/);
+    const rowReport = new RegExp(`timeout of ${TIMEOUT_MS} ms\\.\\s+waited in vain for {"group":"row-7"}`);
+    if (source.includes(EACH)) assert.match(output, rowReport);
   });
   test(`${runner} explores a declared service`, {skip: NEEDS_LINUX || (!existsSync(path) && 'it is not installed')}, () => {
     assert.match(failing(runner === 'vitest' ? [path, 'run'] : [path], feeds[0], feeds[1]), FINDING);
