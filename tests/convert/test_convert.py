@@ -272,7 +272,7 @@ def client_python(*packages, name="round_trip_python"):
             return clients["Python"]("record_decoding/round_trip", *packages).prepare(name)[0]
         return clients["CLIENTS"]["confluent_kafka"].prepare("confluent_kafka")[0]
     except clients["CannotBeHad"] as reason:
-        raise unittest.SkipTest(str(reason)) from None
+        reason.skip_case()
 
 
 class FaultPoints(Conversions):
@@ -448,7 +448,7 @@ class Services(Conversions):
         try:
             command = client.prepare("process_python")
         except runtimes["clients"].CannotBeHad as reason:
-            self.skipTest(str(reason))
+            reason.skip_case()
         for design in designs:
             with self.subTest(design):
                 subprocess.run([PROGRAMS / "convert_tests", "[installed]"], check=True,

@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import sys
 import time
+import unittest
 
 from double import BUILD, patient
 
@@ -20,7 +21,11 @@ from downloads import with_second_attempt  # noqa: E402
 
 
 class CannotBeHad(Exception):
-    pass
+    def skip_case(self):
+        """Skips a case of unittest. With CI=true it fails, because CTest would count the case's file as passed."""
+        if os.environ.get("CI") == "true":
+            raise self
+        raise unittest.SkipTest(str(self)) from None
 
 
 # Set by a fetch that had no end: the next ones do not wait as long, one after the other.

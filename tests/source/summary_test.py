@@ -11,6 +11,12 @@ ROOT = Path(__file__).resolve().parents[2]
 NO_TOOL = "echo 'skipped: sarama cannot be had: go is not installed'; exit 77"
 # A long output must not push the reason out of ctest's report.
 NO_DOWNLOAD = "seq 2000; echo 'skipped: kafkajs cannot be had: npm install: timeout'; exit 77"
+WITHOUT_CLIENT = f"""cd {ROOT}/tests/interop; {sys.executable} -B -c '
+import clients, unittest
+class Cases(unittest.TestCase):
+    def test_kcat(self): pass
+    def test_sarama(self): clients.CannotBeHad("go list: timeout").skip_case()
+unittest.main()'"""
 
 
 def summarise(tests, ci):
@@ -20,7 +26,7 @@ def summarise(tests, ci):
             for name, script in tests.items()))
         report = f"{folder}/report.xml"
         subprocess.run(["ctest", "--test-dir", folder, "-j2", "--output-junit", report], capture_output=True,
-                       check=False)
+                       env={**os.environ, "CI": ci}, check=False)
         done = subprocess.run([sys.executable, "-B", ROOT / "tools/ci/summary.py", report], text=True,
                               env={**os.environ, "CI": ci}, stdout=subprocess.PIPE, check=False)
     return done.returncode, done.stdout.splitlines()
@@ -40,6 +46,13 @@ class SummaryTest(unittest.TestCase):
         code, lines = summarise({"interop.kafkajs": NO_DOWNLOAD}, ci="true")
         self.assertEqual((code, lines[-1]), (1, "0 passed, 1 failed"))
         self.assertIn("npm install: timeout", lines[0])
+
+    def test_a_skipped_case_of_a_passed_test_is_listed(self):
+        self.assertEqual(summarise({"interop.data": WITHOUT_CLIENT}, ci=""),
+                         (0, ["skipped in part: interop.data: 1 of its cases", "1 passed, 0 failed"]))
+
+    def test_a_case_that_cannot_download_its_client_fails_in_ci(self):
+        self.assertEqual(summarise({"interop.data": WITHOUT_CLIENT}, ci="true"), (1, ["0 passed, 1 failed"]))
 
     def test_retries_are_listed(self):
         tests = {"good": "true", "flaky": "echo 'retried: a download'", "bad": "false"}

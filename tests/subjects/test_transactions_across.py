@@ -2,7 +2,6 @@
 import itertools
 import subprocess
 import sys
-import unittest
 
 import pulsar
 from program import HERE, PATIENCE_S
@@ -114,7 +113,7 @@ class PulsarTransactions(TransactionTest):
         try:
             cls.program = Go("pulsar_transactions/steps").prepare("pulsar_transaction_steps")
         except CannotBeHad as reason:
-            raise unittest.SkipTest(str(reason)) from None
+            reason.skip_case()
 
     def start(self, interop, brokers=1):
         super().start(interop, brokers)

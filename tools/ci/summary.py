@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Summarises a ctest run: summary.py JUNIT_REPORT.
 
-It prints a line for each second attempt that a test reports and for each skipped test, then the counts.
+It prints a line for each second attempt that a test reports and for each test with a skip, then the counts.
 The exit code is 1 if a test failed or none ran.
 """
 from __future__ import annotations
@@ -13,6 +13,8 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import skips
+
+_UNITTEST_WITH_SKIPS = re.compile(r"(?m)^OK \(skipped=(\d+)")
 
 
 def outcome(case: ElementTree.Element) -> str:
@@ -30,10 +32,13 @@ def main(report: Path) -> int:
     cases = {case.get("name", ""): case for case in ElementTree.parse(report).iter("testcase")}
     outcomes = {name: outcome(case) for name, case in cases.items()}
     for name, result in outcomes.items():
-        for what in re.findall(r"(?m)^retried: (.*)", cases[name].findtext("system-out", "")):
+        output = cases[name].findtext("system-out", "")
+        for what in re.findall(r"(?m)^retried: (.*)", output):
             print(f"retried: {name}: {what}")
         if result == "skipped":
             print(f"skipped: {name}")
+        elif result == "passed" and (verdicts := _UNITTEST_WITH_SKIPS.findall(output)):
+            print(f"skipped in part: {name}: {verdicts[-1]} of its cases")
     if not outcomes:
         print("no test was run: nothing matches the arguments")
     counts = Counter(outcomes.values())

@@ -209,7 +209,7 @@ class ShareGroup(System):
         try:
             interpreter = RUNTIMES["python"][0].prepare("process_python")[0]
         except clients.CannotBeHad as reason:
-            self.skipTest(str(reason))
+            reason.skip_case()
         for twin, code in ("corrected", 0), ("buggy", 5):
             service = shlex.join([interpreter, str(HERE / "services/thumbnailer.py"), twin])
             report = self.explore("--load", "uploads=../values", "--topic", "thumbnails", "--service", service,
@@ -247,7 +247,7 @@ class Traces(Shop):
         try:
             self.check_one_trace(shlex.join(clients.Go(str(HERE / "systems/clerk")).prepare("systems_clerk")))
         except clients.CannotBeHad as reason:
-            self.skipTest(str(reason))
+            reason.skip_case()
 
 
 if __name__ == "__main__":

@@ -156,7 +156,7 @@ class Debuggers(Search):
         try:
             interpreter = clients.Python(str(HERE), "py-spy==0.4.4").prepare("findings")[0]
         except clients.CannotBeHad as reason:
-            self.skipTest(str(reason))
+            reason.skip_case()
         spy = shlex.join([os.path.join(os.path.dirname(interpreter), "py-spy"), "dump"])
         self.assertIn("handle (depot.py:", self.depot("claiming", *only(CRASH), "--debugger", spy, code=5))
 
