@@ -159,6 +159,18 @@ class Pytest(Table):
         self.assertIn("only the Repeat line", self.check_pair("warm-up", self.command("check"))["paste"])
         self.assertIn("In place of any_faults()", self.check_pair("reads", self.command("marked"))["paste"])
 
+    def test_requests_of_a_fixture_and_of_its_test_are_told_apart_within_a_millisecond(self):
+        self.write({"aligned.py": """
+import pytest, shop, time
+@pytest.fixture(autouse=True)
+def early_in_a_millisecond():
+    time.sleep(0.001 - time.time_ns() % 10**6 / 1e9)
+    if shop.CELL == "fixture": shop.ask()
+"""})
+        command = [*self.command("check"), "-p", "aligned"]
+        self.assertIn("At the first line", self.check_pair("none", command)["paste"])
+        self.assertIn("only the Repeat line", self.check_pair("fixture", command)["paste"])
+
 
 class GoogleTest(Table):
     files = cells.GOOGLE_TEST

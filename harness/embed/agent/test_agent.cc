@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/core/runner/wall_clock.h"
 #include "harness/core/simulation/rule_request.h"
 #include "harness/host/system/clock_link.h"
 #include "harness/host/system/test_run.h"
@@ -152,8 +153,11 @@ class TestAgent final : public Agent {
     const TimeNs now_ns = cluster().kernel().now();
     bool crashes = false;
     std::erase_if(unfired_, [&](const auto& armed) {
-      if (cluster().rules().state(armed.first).value_or(FaultRules::RuleState()).hits == 0) return false;
-      note({{"fired", armed.second}, {"rule", armed.first}});
+      const auto rule = cluster().rules().state(armed.first).value_or(FaultRules::RuleState());
+      // The cluster's own clock has whole milliseconds, in which a set-up can end and its test begin.
+      if (rule.passes > 0 && first_count_ns_ == kNever_ns) first_count_ns_ = system_wall_clock().unix_ns();
+      if (rule.hits == 0) return false;
+      note({{"fired", armed.second}, {"rule", armed.first}, {"first_count_ns", first_count_ns_}});
       tell_moment(kFaultMoment);
       crashes = crashes || faults_[armed.second].kind == faults::Kind::crash_broker;
       return has_fired_ = true;
@@ -184,6 +188,7 @@ class TestAgent final : public Agent {
   FaultWindow window_;
   std::vector<RuleId> rules_;
   std::map<RuleId, std::size_t> unfired_;  // The values are indexes of faults.
+  TimeNs first_count_ns_ = kNever_ns;
   std::set<std::int32_t> down_;
   std::map<std::int32_t, TimeNs> restarts_;
   const char* last_moment_ = nullptr;

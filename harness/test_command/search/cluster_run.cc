@@ -23,8 +23,9 @@ ClusterRun::ClusterRun(const std::filesystem::path& files, std::size_t number)
     const json::value event = parse_or_null(line);
     obstacle += text_at(event, "obstacle");
     has_lost_bootstrap = has_lost_bootstrap || flag_at(event, "bootstrap_is_down");
-    if (!member(event, "fired").is_null())
-      fired[number_at<std::size_t>(event, "fired")] = number_at<std::uint64_t>(event, "rule");
+    if (member(event, "fired").is_null()) continue;
+    fired[number_at<std::size_t>(event, "fired")] = number_at<std::uint64_t>(event, "rule");
+    first_count_ns = number_at(event, "first_count_ns", kNever_ns);
   }
 }
 
@@ -125,17 +126,6 @@ bool ClusterRun::reads_after_refusal(const TestEnding& ending) const {
   if (refused == history.requests.end()) return false;
   return moments_since_last_fault(ending).find(search::kRecordsMoment) != std::string_view::npos ||
          has_consumer_from(static_cast<std::size_t>(refused - history.requests.begin()));
-}
-
-bool ClusterRun::counts_before(std::size_t window, const std::vector<faults::Fault>& faults,
-                               TimeNs time_ns) const {
-  if (window >= windows.size()) return false;
-  return std::ranges::any_of(
-      std::span(history.requests).subspan(windows[window].second), [&](const ClientRequest& one) {
-        return history.wall_start_ns + one.time_ns < time_ns &&
-               std::ranges::any_of(faults,
-                                   [&one](const faults::Fault& fault) { return fault.site.api == one.api; });
-      });
 }
 
 }  // namespace wt::harness::launch

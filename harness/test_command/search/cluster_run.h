@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <map>
 
-#include "harness/process/faults/fault.h"
 #include "harness/search/names.h"
 #include "harness/search/test_folder.h"
 #include "harness/test_command/frameworks/test_report.h"
@@ -16,7 +15,8 @@ class ClusterRun {
   std::string recording;
   std::string obstacle;  // Why it cannot have faults.
   std::map<std::size_t, std::uint64_t>
-      fired;  // The id of each fault's rule, by the fault's place in its trial.
+      fired;                          // The id of each fault's rule, by the fault's place in its trial.
+  TimeNs first_count_ns = kNever_ns;  // The Unix time at which one of those rules began to count.
   bool has_lost_bootstrap = false;
 
   // replay() fills in these. Each window comes with the index of its first request.
@@ -36,8 +36,6 @@ class ClusterRun {
   bool has_read_result(const TestEnding& ending) const;
   // Whether a write was refused, and the test has gone on to read.
   bool reads_after_refusal(const TestEnding& ending) const;
-  // Whether a rule of the window counts requests that precede this Unix time.
-  bool counts_before(std::size_t window, const std::vector<faults::Fault>& faults, TimeNs time_ns) const;
 
  private:
   std::string_view moments_since_last_fault(const TestEnding& ending) const;

@@ -135,8 +135,7 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
   outcome.language = test.program == nullptr ? "http" : test.program->framework->traits.language;
   // The fault may have ended the run before the test's own code.
   const bool has_never_begun = run.began_ns == 0 && test.reported != nullptr && test.reported->began_ns != 0;
-  outcome.paste = paste_advice(
-      test, target.part, has_never_begun || cluster.counts_before(target.part.window, faults, run.began_ns));
+  outcome.paste = paste_advice(test, target.part, has_never_begun || cluster.first_count_ns < run.began_ns);
   for (const Fault& fault : faults) outcome.rules.emplace_back(faults::rule_of(fault));
   if (fired.has({faults::Kind::crash_broker}))
     outcome.steps = "The search restarts the broker after a second.";
