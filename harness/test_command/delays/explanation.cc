@@ -139,18 +139,24 @@ bool Explainer::needs_pause_like(const Fault& known) {
   return !fails_at(known.delay_ms - tolerance) && passing_;
 }
 
-// A lag of the brokers outlasts its test, and must then be long enough to reach this one. The same lag in
-// this test shows how little it needs.
+// A lag of the brokers outlasts its test, and must then be long enough to reach this one. Of several pauses,
+// one may only delay the report of the test's start, so that another counts for the test before. The same
+// pause in this test shows how little it needs.
 void Explainer::prefer_own_pause() {
-  if (failing_->trial.faults.size() != 1 || test_.reported == nullptr) return;
-  const Fault foreign = failing_->trial.faults.front();
-  if (is_section_of(foreign.site.group, test_) || !outlasts_its_test(foreign)) return;
-  for (const process::PauseLog::Site& site : test_.simulation->pauses.sites) {
-    Fault own = site.last_pass.at(1);
-    if (!have_same_subject(own, foreign) || !is_own_section(own.site.group, test_)) continue;
-    own.delay_ms = foreign.delay_ms;
-    if (fails({.faults = {own}, .seed = failing_->trial.seed})) shrink();
-    return;
+  if (test_.reported == nullptr) return;
+  const Trial found = failing_->trial;
+  const std::vector<process::PauseLog::Site>& sites = test_.simulation->pauses.sites;
+  for (const Fault& foreign : found.faults) {
+    if (is_section_of(foreign.site.group, test_) || (found.faults.size() == 1 && !outlasts_its_test(foreign)))
+      continue;
+    const auto site = std::ranges::find_if(sites, [&](const process::PauseLog::Site& one) {
+      return have_same_subject(one.last_pass, foreign) && is_own_section(one.last_pass.site.group, test_);
+    });
+    if (site == sites.end()) continue;
+    Trial own{.faults = {site->last_pass.at(1)}, .seed = found.seed};
+    own.faults.front().delay_ms = foreign.delay_ms;
+    // A pass must not replace the one at which the bisection has ended.
+    if (perform(own).ending.has_failed() && fails(own)) return shrink();
   }
 }
 
