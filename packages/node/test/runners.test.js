@@ -59,7 +59,7 @@ test('a run of an exploration keeps the timeout that the runner had for the test
 });
 
 test('a runner that tells its timeout', async () => {
-  const hangs = withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9}));
+  const hangs = withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}));
   await assert.rejects(Reflect.apply(hangs, undefined, [{task: {file: {}, timeout: TIMEOUT_MS}}]),
                        {code: 'timed_out', message: new RegExp(`timeout of ${TIMEOUT_MS} ms[^]*${REPORT.source}`)});
 });
