@@ -42,7 +42,7 @@ bool is_outage(const sim::Fault& fault) {
   return fault.point.starts_with("outage: ");
 }
 
-const sim::Coverage::Call& call_in(const sim::Result& result, const std::string& name) {
+const sim::Coverage::Call& call_in(const sim::Result& result, std::string_view name) {
   const auto found = std::ranges::find(result.coverage.calls, name, &sim::Coverage::Call::name);
   REQUIRE(found != result.coverage.calls.end());
   return *found;
