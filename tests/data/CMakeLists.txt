@@ -2,4 +2,4 @@
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME interop.data COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_data.py)
 set_tests_properties(interop.data PROPERTIES LABELS "interop;merge" TIMEOUT 900 SKIP_RETURN_CODE 77
-                     ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR}")
+                     ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR};WT_SANITIZE=${WT_SANITIZE}")

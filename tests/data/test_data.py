@@ -405,14 +405,16 @@ class LastInput(Scratch):
             self.assertEqual(len(cluster.values()), self.COUNT)
 
     def test_data_has_the_records_that_waited_behind_real_delays(self):
+        # A stop handles requests for 5 s of wall time, in which a sanitized program on a busy machine manages only 2,000.
+        count = self.COUNT if os.environ.get("WT_SANITIZE") else 5000
         flags = ("--brokers", 1, "--topic", "t", "--data", self.folder / "data")
         with serve(*flags, "--real-delays") as cluster:
             cluster.call("/v1/advance", {"ms": 1000})  # The new topic's leader needs time to serve.
-            with self.records_left_unread(cluster, 5000):
+            with self.records_left_unread(cluster, count):
                 cluster.process.terminate()
             self.assertNotIn("may be lost", cluster.said())
         with serve(*flags) as cluster:
-            self.assertEqual(cluster.call("/v1/topics/t/partitions/0")["hw"], 5000)
+            self.assertEqual(cluster.call("/v1/topics/t/partitions/0")["hw"], count)
 
     def test_a_stop_counts_the_requests_that_it_drops(self):
         for count, said in ((1, "1 Produce request"), (500, "500 Produce requests")):
