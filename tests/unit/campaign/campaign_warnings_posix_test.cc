@@ -50,7 +50,7 @@ TEST_CASE("A campaign prints a warning of its clusters once") {
   CHECK(standard_error_of(play).empty());
 }
 
-#if defined(__linux__) && (defined(__x86_64__) || defined(__aarch64__))
+#if WT_HAS_LINUX_FEATURES && (defined(__x86_64__) || defined(__aarch64__))
 TEST_CASE("Many warnings of a campaign's clusters hide none of its processes") {
   const sim::Campaign campaign{.explain = false, .print_progress = false};
   const auto shares_port = [](sim::Run& run) {
