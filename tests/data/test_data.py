@@ -405,7 +405,7 @@ class LastInput(Scratch):
             self.assertEqual(len(cluster.values()), self.COUNT)
 
     def test_data_has_the_records_that_waited_behind_real_delays(self):
-        # A stop handles requests for 5 s of wall time, in which a sanitized program on a busy machine manages only 2,000.
+        # A stop handles requests for 5 s of wall time, which is too short for 5,000 under sanitizers.
         count = self.COUNT if os.environ.get("WT_SANITIZE") else 5000
         flags = ("--brokers", 1, "--topic", "t", "--data", self.folder / "data")
         with serve(*flags, "--real-delays") as cluster:
