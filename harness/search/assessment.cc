@@ -74,6 +74,7 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
         {facts.longest_delay_ns, faults::row_of(fault.kind).delay_ms * kMillisecond_ns, fault.outage_ns()});
     if (faults::row_of(fault.kind).has(faults::gives_retriable_error))
       facts.error_delay_ns = std::max(facts.error_delay_ns, fault.delay_ms * kMillisecond_ns);
+    if (fault.kind == refused) facts.refusal_delay_ns = fault.delay_ms * kMillisecond_ns;
     facts.breaks |= !faults::kHandovers.has(fault.kind) &&
                     !faults::KindSet{slow_thread, slow, late, peer_slow}.has(fault.kind);
     if (fault.kind == unclean_election) facts.unclean_elections.push_back(fault.site.topic);

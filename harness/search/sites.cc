@@ -204,6 +204,14 @@ std::string reason_for_no_class(Kind kind, const SiteUse& use, const Baseline& b
   return kind == Kind::rebalance && !is_in_group ? "the service is in no group" : "";
 }
 
+// The oracle tells a library's retry from a new send by the record's timestamp. In real time, a refusal can
+// come back within the millisecond of that timestamp, so it waits for the next one. The cluster's clock is
+// rounded down to milliseconds, which makes 2 the shortest delay that lasts a whole one.
+std::int64_t refusal_delay_ms(const faults::RequestRow& request, const Baseline& baseline) {
+  const bool is_wall_clock = baseline.time == oracle::TimeKind::real && !baseline.first().frozen_clock;
+  return is_wall_clock && !request.is_pulsar ? 2 : 0;
+}
+
 void add_steps_at(SiteUse use, const std::string& suffix, const Baseline& baseline, Catalogue& catalogue) {
   const faults::RequestRow& request = *faults::find_request(use.site.api);
   if (const auto input = baseline.inputs.find(use.site.topic); input != baseline.inputs.end())
@@ -222,6 +230,7 @@ void add_steps_at(SiteUse use, const std::string& suffix, const Baseline& baseli
       step.fault.stem += suffix;
       step.fault.target = use.target;
       if (kind == Kind::retriable && baseline.first().frozen_clock) step.fault.delay_ms = 0;
+      if (kind == Kind::refused) step.fault.delay_ms = refusal_delay_ms(request, baseline);
       if (kind == Kind::refused && use.is_pulsar_cpp) step.fault.error = faults::kPulsarCppRefusal;
       obstacle = reason_for_no_class(kind, use, baseline);
       if (obstacle.empty())

@@ -82,6 +82,7 @@ struct FaultFacts {
   bool rebalances = false;  // Records on their way to a member must be delivered again.
   bool evicts = false;      // It evicts a member or fences a transaction, which voids a commit.
   bool refuses = false;
+  DurationNs refusal_delay_ns = 0;
   bool gives_retriable_error = false;
   DurationNs error_delay_ns = 0;  // The connection's next request waits so long for that error.
   bool loses_request = false;

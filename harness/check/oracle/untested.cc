@@ -29,8 +29,8 @@ bool has_replacement_exited(const History& history) {
 }
 
 // A new Kafka record can have the timestamp of the refused one only if it follows at once.
-bool library_has_retried(const History& history, const ClientRequest& refused) {
-  const TimeNs from_ns = refused.time_ns + (refused.pulsar ? 0 : 5 * kMillisecond_ns);
+bool library_has_retried(const History& history, const ClientRequest& refused, DurationNs delay_ns) {
+  const TimeNs from_ns = refused.time_ns + delay_ns + (refused.pulsar ? 0 : 5 * kMillisecond_ns);
   const auto write = refused.write_id();
   return write && std::ranges::any_of(history.requests, [&](const ClientRequest& request) {
            return request.time_ns > from_ns && request.write_id() == write;
@@ -194,7 +194,7 @@ bool test_saw_effect(const Account& account, const Strike& strike, const TestRes
 std::string absent_effect(const History& history, const FaultFacts& faults) {
   const auto hit = std::ranges::find_if(history.requests, &ClientRequest::hit);
   if (faults.count != 1 || faults.at_requests != 1 || hit == history.requests.end()) return "";
-  if (faults.refuses && library_has_retried(history, *hit))
+  if (faults.refuses && library_has_retried(history, *hit, faults.refusal_delay_ns))
     return "The client library sent the refused record again by itself, so the service's handling of a "
            "failed send was not tested.";
   if (faults.makes_zombie && !successor_had_work(history))

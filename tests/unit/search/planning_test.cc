@@ -1,4 +1,5 @@
 // The sites of a service, their faults, and the order of the runs.
+#include "harness/search/assessment.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/sites.h"
 #include "tests/catch.h"
@@ -37,6 +38,24 @@ TEST_CASE("a service inside the test's process gets faults on its own topics onl
   CHECK_THAT(state.summary.absent, Catch::VectorContains(std::string(
                                        "'kill before', 'kill after', 'kill while processing', 'stall and "
                                        "kill at', 'zombie at': the service cannot be restarted.")));
+}
+
+TEST_CASE("on the wall clock, a refusal waits until a new record would have a later timestamp") {
+  const auto delay_ns = [](const History& history, oracle::TimeKind time) {
+    SearchState state;
+    add_request_steps(oracle::measure({{{history}, {history}}}, {}, {}, time), {}, "", state);
+    const std::string name = history.requests.back().pulsar ? "refuse SEND" : "refuse Produce";
+    const Trial trial = find_trials(state.catalogue, name + " invoices by rdkafka").first.at(0);
+    const DurationNs ruled_ns = number_at(rule_of(trial.faults[0]), "delay_ms") * kMillisecond_ns;
+    CHECK(facts_of(trial).refusal_delay_ns == ruled_ns);
+    return ruled_ns;
+  };
+  History history = billing();
+  CHECK(delay_ns(history, oracle::TimeKind::real) == 2 * kMillisecond_ns);
+  CHECK(delay_ns(history, oracle::TimeKind::simulated) == 0);
+  CHECK(delay_ns(with_pulsar(history), oracle::TimeKind::real) == 0);
+  history.frozen_clock = true;
+  CHECK(delay_ns(history, oracle::TimeKind::real) == 0);
 }
 
 TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {

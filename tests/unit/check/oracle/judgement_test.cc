@@ -512,6 +512,19 @@ TEST_CASE("a refusal that the library retries, and a kill that leaves no work, a
     run.history.requests.back().fingerprint = 7;
     CHECK(run.if_passing() == "not-judged");
   }
+  SECTION("a new send with the same timestamp, right after a delayed refusal") {
+    run.faults.refuses = true;
+    run.fault();
+    run.history.requests.back().fingerprint = 7;
+    const TimeNs refused_ns = run.history.requests.back().time_ns;
+    ClientRequest& again = run.request(kService, "Produce", "invoices");
+    again.fingerprint = 7;
+    again.time_ns = refused_ns + 6 * kMillisecond_ns;
+    run.wait();
+    CHECK(run.if_passing() == "not-judged");
+    run.faults.refusal_delay_ns = 2 * kMillisecond_ns;
+    CHECK(run.if_passing() == "passed");
+  }
   SECTION("kill") {
     run.faults.kills = true;
     run.request(kService, "OffsetCommit", "orders").hit = true;
