@@ -181,4 +181,8 @@ class OldKernel(InGuest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    # CTest does not run this file, so it prints the count that .ci/run adds up.
+    result = unittest.main(exit=False).result
+    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
+    print(f"{max(0, result.testsRun - failed - skipped)} passed, {failed} failed, {skipped} skipped")
+    raise SystemExit(not result.wasSuccessful())
