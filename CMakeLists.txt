@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(wavetank VERSION 0.9.0 LANGUAGES C CXX
+project(wavetank VERSION 0.10.0 LANGUAGES C CXX
         DESCRIPTION "A deterministic Kafka and Pulsar cluster in one process")
 
 # As a part of another project, through FetchContent or add_subdirectory, Wavetank builds its libraries, and the program
@@ -36,7 +36,6 @@ include(WavetankTargets)
 if(NOT EMSCRIPTEN)
   include(WavetankLinking)
   include(WavetankInstall)
-  include(WavetankRdkafka)
 endif()
 
 add_subdirectory(sim)

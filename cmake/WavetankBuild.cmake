@@ -17,7 +17,7 @@ if(EMSCRIPTEN)
   add_compile_options(-fwasm-exceptions)
 elseif(WIN32)
   # With completion ports, Asio waits for writability on a second thread, and cannot always give a socket back.
-  add_compile_definitions(_WIN32_WINNT=0x0A00 WIN32_LEAN_AND_MEAN NOGDI BOOST_ASIO_DISABLE_IOCP)
+  add_compile_definitions(_WIN32_WINNT=0x0A00 WIN32_LEAN_AND_MEAN NOGDI BOOST_ASIO_DISABLE_IOCP BOOST_LOCALE_NO_LIB)
   add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wa,-mbig-obj>)
   add_link_options(LINKER:--stack,8388608)  # Parsers limit their depth for the stack of Linux.
 else()

@@ -16,9 +16,6 @@ include(CMakePackageConfigHelpers)
 
 set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
 
-# Programs that were linked against these and use only the C interface keep running (docs/reference/releases.md).
-set(WT_FORMER_SOVERSIONS 0.1 0.2 0.3 0.4 0.5 0.6 0.7 0.8)
-
 # wt_install_pkg_config(name description component [EXCLUDE_FROM_ALL]): the file <name>.pc for lib<name>.so.
 function(wt_install_pkg_config name description component)
   file(RELATIVE_PATH include_from_lib ${CMAKE_INSTALL_FULL_LIBDIR} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
@@ -52,9 +49,9 @@ function(wt_c_filter name target)
   endif()
 endfunction()
 
-# wt_install_c_libraries(target component [EXCLUDE_FROM_ALL]): libwavetank-c.so.1, which is the target <target>_c and is
-# exported as wavetank::c, and a library for each former soname. The target <component>_libraries builds them all.
-function(wt_install_c_libraries target component)
+# wt_install_c_library(target component [EXCLUDE_FROM_ALL]): libwavetank-c.so.1, which is the target <target>_c and is
+# exported as wavetank::c. The target <component>_libraries builds it, and `target` with it.
+function(wt_install_c_library target component)
   set(part COMPONENT ${component} ${ARGN})
   if(NOT LINUX)  # Only ELF has filters, so wavetank::c is another name for the library.
     add_library(${target}_c INTERFACE)
@@ -76,33 +73,13 @@ function(wt_install_c_libraries target component)
   endif()
   install(TARGETS ${target}_c EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part})
   wt_install_pkg_config(wavetank-c "The C interface of Wavetank" ${component} ${ARGN})
-
-  # These are files and not links, because ldconfig lists a library only under the soname that it contains.
-  foreach(soversion ${WT_FORMER_SOVERSIONS})
-    set(former ${target}_${soversion})
-    wt_c_filter(${former} ${target} ${ARGN})
-    set_target_properties(${former} PROPERTIES OUTPUT_NAME wavetank SUFFIX .so.${soversion})
-    target_sources(${former} PRIVATE ${wavetank_SOURCE_DIR}/harness/embed/api/former_soname.c)
-    target_compile_definitions(${former} PRIVATE
-      WT_FORMER_SONAME="libwavetank.so.${soversion}" WT_RELEASE="${PROJECT_VERSION}")
-    add_dependencies(${component}_libraries ${former})
-    # A link of that name leads to the former release itself, which its C++ programs still need.
-    install(CODE "
-      set(folder [[${CMAKE_INSTALL_LIBDIR}]])
-      cmake_path(ABSOLUTE_PATH folder BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}/\")
-      set(installed \"\$ENV{DESTDIR}\${folder}/libwavetank.so.${soversion}\")
-      if(NOT IS_SYMLINK \"\${installed}\" OR NOT EXISTS \"\${installed}\")
-        file(INSTALL DESTINATION \"\${folder}\" TYPE SHARED_LIBRARY FILES [[$<TARGET_FILE:${former}>]])
-      endif()" ${part})
-  endforeach()
 endfunction()
 
 # wt_install_public(target component [EXCLUDE_FROM_ALL]): `target` is a shared library. It becomes libwavetank.so,
 # exported as wavetank::wavetank, with only the symbols of cmake/wavetank.map, and is installed with the headers of
-# include/wavetank, the C libraries and the package files.
+# include/wavetank, the C library and the package files.
 function(wt_install_public target component)
   set(map ${wavetank_SOURCE_DIR}/cmake/wavetank.map)
-  set_source_files_properties(${wavetank_SOURCE_DIR}/harness/embed/api/cluster_compat.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   # A minor version may change the layout of public structs, so the soname carries it (docs/reference/releases.md).
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME wavetank
@@ -123,7 +100,7 @@ function(wt_install_public target component)
   target_include_directories(${target} PUBLIC
     $<BUILD_INTERFACE:${wavetank_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
   target_compile_features(${target} INTERFACE cxx_std_17)
-  wt_install_c_libraries(${target} ${component} ${ARGN})
+  wt_install_c_library(${target} ${component} ${ARGN})
   if(NOT WT_INSTALL)
     return()
   endif()
@@ -138,7 +115,7 @@ function(wt_install_public target component)
   install(EXPORT ${component}Targets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} ${part})
   configure_package_config_file(${wavetank_SOURCE_DIR}/cmake/wavetankConfig.cmake.in ${config}.cmake
     INSTALL_DESTINATION ${WT_PACKAGE_DIR} PATH_VARS CMAKE_INSTALL_BINDIR)
-  # Source code that was written against one release compiles against every later one.
+  # Most programs need only a new build for a later release, so the package does not refuse one.
   write_basic_package_version_file(${config}Version.cmake VERSION ${PROJECT_VERSION} COMPATIBILITY AnyNewerVersion)
   install(FILES ${config}.cmake ${config}Version.cmake DESTINATION ${WT_PACKAGE_DIR} ${part})
 endfunction()

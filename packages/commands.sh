@@ -106,8 +106,8 @@ cmd_package() {
     fi
   fi
   folder="$build_root/$preset"
-  # The folder may have been configured before librdkafka's header or an archive was installed.
-  has_target "$folder" wavetank_portable_rdkafka || cmake "$folder" >/dev/null
+  # The folder may have been configured before an archive was installed.
+  has_target "$folder" wavetank_portable_library || cmake "$folder" >/dev/null
   has_target "$folder" wavetank_portable || program=wavetank
   has_target "$folder" wavetank_portable_library || component=wavetank
   if [[ "$program" = wavetank || "$component" = wavetank ]]; then

@@ -6,6 +6,8 @@ endif()
 # A definition of its own also keeps this source out of the batches, so that only its object needs OpenSSL.
 set_source_files_properties(formats/crypto/openssl.cc PROPERTIES COMPILE_DEFINITIONS OPENSSL_NO_DEPRECATED)
 set_source_files_properties(faults/points.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # It changes with each new point.
+# Beast's parser needs only the buffers of Asio. No other source of the simulation may see them.
+set_source_files_properties(formats/http/request_reader.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 wt_library(core FOLDERS kernel faults formats network metadata objects ledgers
            ${crypto} absl::flat_hash_map PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 ${WT_SNAPPY} ZLIB::ZLIB)

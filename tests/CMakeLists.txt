@@ -87,10 +87,10 @@ wt_precompile(wt_corpus_main)
 target_link_libraries(wt_corpus_main PRIVATE absl::status absl::statusor)
 wt_tier(fuzz)
 
-# Every other folder with a CMakeLists.txt follows. The first two have programs that others use.
+# Every other folder with a CMakeLists.txt follows. The first has programs that others use.
 file(GLOB folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt search/*/CMakeLists.txt)
 list(TRANSFORM folders REPLACE "/CMakeLists.txt" "")
-list(REMOVE_ITEM folders conformance scenario search/process rdkafka wine)
-foreach(folder search/process rdkafka ${folders})
+list(REMOVE_ITEM folders conformance scenario search/process wine)
+foreach(folder search/process ${folders})
   add_subdirectory(${folder})
 endforeach()

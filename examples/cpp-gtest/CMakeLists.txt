@@ -11,7 +11,7 @@ if(archive)
   file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${CMAKE_BINARY_DIR}/wavetank)
 endif()
 file(GLOB unpacked ${CMAKE_BINARY_DIR}/wavetank/*)
-find_package(wavetank 0.9 CONFIG REQUIRED HINTS ${unpacked})
+find_package(wavetank 0.10 CONFIG REQUIRED HINTS ${unpacked})
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka++)

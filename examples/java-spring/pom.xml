@@ -27,7 +27,7 @@
       <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>wavetank</groupId><artifactId>wavetank-junit</artifactId><version>0.9.0</version><scope>test</scope>
+      <groupId>wavetank</groupId><artifactId>wavetank-junit</artifactId><version>0.10.0</version><scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -10,7 +10,7 @@ if(archive)
   file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${CMAKE_BINARY_DIR}/wavetank)
 endif()
 file(GLOB unpacked ${CMAKE_BINARY_DIR}/wavetank/*)
-find_package(wavetank 0.9 CONFIG REQUIRED HINTS ${unpacked})
+find_package(wavetank 0.10 CONFIG REQUIRED HINTS ${unpacked})
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka++)
@@ -31,7 +31,7 @@ target_link_libraries(bridge_test PRIVATE clients wavetank::wavetank Catch2::Cat
 enable_testing()
 find_program(WAVETANK wavetank REQUIRED HINTS ${wavetank_DIR}/../../../bin)
 add_test(NAME search
-         COMMAND ${WAVETANK} explore --virtual-time --topic shipments
+         COMMAND ${WAVETANK} explore --topic shipments
                  --load orders=${CMAKE_CURRENT_SOURCE_DIR}/orders.txt
                  --service $<TARGET_FILE:bridge>)
 

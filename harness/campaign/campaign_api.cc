@@ -10,7 +10,6 @@
 #include "harness/campaign/campaign_candidates.h"
 #include "harness/campaign/campaign_explain.h"
 #include "harness/campaign/run_port.h"
-#include "harness/embed/api/search_errors.h"
 #include "harness/host/system/kept_recordings.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/search/console.h"
@@ -124,7 +123,7 @@ class CampaignCall {
       throw Error(ErrorCode::invalid_argument, "The program fails without faults: " + finish().report());
     const search::SearchState state = list_faults(baseline_run);
     const auto probe = [this](const Fault& fault) {
-      search::Script script{{{typed(fault)}, 0, settings_.seed}};
+      search::Script script{{{typed(fault)}, settings_.seed}};
       script.lists_steps = script.is_repeat = true;
       search::Played played = player_.play(script);
       if (played.ends_search) take_run(script, played);
@@ -136,7 +135,7 @@ class CampaignCall {
   }
 
   Result run_with(const std::vector<Fault>& chosen) {
-    search::Script script{{{}, 0, settings_.seed}};
+    search::Script script{{{}, settings_.seed}};
     check_faults(chosen, player_.options_of(script, false));
     const auto is_unknown = [this](const Fault& fault) {
       const bool is_deploy = fault.point.ends_with(" " + faults::Moment::under_load("").what);
@@ -178,7 +177,7 @@ class CampaignCall {
   std::uint64_t passes() const { return static_cast<std::uint64_t>(std::max(1, campaign_.passes)); }
 
   search::Played play_baseline_run() {
-    search::Script script{{{}, 0, settings_.seed}};
+    search::Script script{{{}, settings_.seed}};
     script.counts_passes = script.lists_steps = script.wants_history = true;
     search::Played baseline_run = player_.play(script);
     take_run(script, baseline_run);
@@ -244,7 +243,7 @@ class CampaignCall {
     const auto add = [&](const std::string& check, const std::string& what) {
       const auto known = std::ranges::find(result_.failures, check, &Failure::check);
       if (known != result_.failures.end()) return static_cast<void>(++known->times);
-      const search::Trial trial{faults::faults_from_json(search::member(details, "faults")), 0, outcome.seed};
+      const search::Trial trial{faults::faults_from_json(search::member(details, "faults")), outcome.seed};
       result_.failures.push_back(failure_of(check, what, trial, number));
     };
     shared_->tally.count_omissions(outcome.details);
@@ -365,9 +364,8 @@ class CampaignCall {
 };
 
 void set_effects(const std::optional<std::string>& effects) {
-  static_cast<detail::RunPort*>(detail::current_port())
-      ->run_impl()
-      .set_check(effects ? std::optional(search::CheckOutput{0, *effects}) : std::nullopt);
+  detail::RunPort::current()->run_impl().set_check(effects ? std::optional(search::CheckOutput{0, *effects})
+                                                           : std::nullopt);
 }
 
 }  // namespace
@@ -398,7 +396,7 @@ std::function<void(Run&)> with_oracle(const Campaign& campaign,
   if (const auto* const error = std::get_if<search::SearchError>(&measured))
     throw Error(ErrorCode::invalid_argument, error->message);
   return [program, baseline = std::get<0>(std::move(measured))](Run& run) {
-    static_cast<detail::RunPort*>(detail::current_port())->run_impl().use_baseline(baseline);
+    detail::RunPort::current()->run_impl().use_baseline(baseline);
     const std::string effects = program(run);
     set_effects(baseline->check ? std::optional(effects) : std::nullopt);
   };

@@ -70,7 +70,7 @@ bool is_listed(const Fault& fault) {
     });
   const faults::Fault known = typed(fault);
   const faults::RequestRow* const row = faults::find_request(fault.api);
-  return row != nullptr && (row->kinds.has(known.kind) || row->virtual_kinds.has(known.kind)) &&
+  return row != nullptr && row->kinds.has(known.kind) &&
          is_same_kind(published(faults::request_fault(known.kind, known.site)), fault);
 }
 
@@ -102,14 +102,13 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
     if (std::exchange(fault.error, faults::kPulsarCppRefusal) == faults::kPulsarRefusal)
       candidates.add({fault});
   }
-  // Stored lists may refer to the candidates by their places, so those that calls bring come last.
-  std::vector<search::Played> recoveries;
-  for (const Fault& fault : candidates.probes()) {
-    search::Played played = probe(fault);
+  std::vector<Fault> probes = candidates.probes();
+  candidates.add_calls(baseline_run);
+  for (const faults::Fault& fault : call_faults(baseline_run, 1)) probes.push_back(published(fault));
+  for (const Fault& fault : probes) {
+    const search::Played played = probe(fault);
     candidates.add_passed(played);
-    recoveries.push_back({.baseline = played.baseline,
-                          .call_occurrences = std::move(played.call_occurrences),
-                          .ends_search = played.ends_search});
+    candidates.add_calls(played);
     if (played.ends_search) break;
   }
   for (const search::Step& step : catalogue.steps) {
@@ -118,16 +117,6 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
     if (step.fault.subject() == faults::Subject::request && !faults::is_plain(step.fault.kind) &&
         !faults::kOutageStage.has(step.fault.kind))
       candidates.add_named(step.fault.stem, step.occurrences.size(), passes);
-  }
-  candidates.add_calls(baseline_run);
-  for (const search::Played& played : recoveries) candidates.add_calls(played);
-  bool goes_on = recoveries.empty() || !recoveries.back().ends_search;
-  for (const faults::Fault& fault : call_faults(baseline_run, 1)) {
-    if (!goes_on) break;
-    const search::Played played = probe(published(fault));
-    candidates.add_passed(played);
-    candidates.add_calls(played);
-    goes_on = !played.ends_search;
   }
   return candidates.take();
 }

@@ -281,15 +281,11 @@ bool Producer::send_offset(const std::string& group, const std::string& topic, i
   return ClientCalls(*this).succeeds(calls::Call::send_offset, "send_offset", request);
 }
 
-Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
-    : Consumer(run, group, topics, {}) {}
 Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
                    const ConsumerOptions& options)
     : SimulatedClient(run) {
   ClientCalls(*this).start(group, topics, options);
 }
-Consumer::Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics)
-    : Consumer(cluster, group, topics, {}) {}
 Consumer::Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics,
                    const ConsumerOptions& options)
     : SimulatedClient(cluster) {
@@ -307,16 +303,11 @@ bool Consumer::commit() {
   return ClientCalls(*this).succeeds(calls::Call::commit_offsets, "commit");
 }
 
-ShareConsumer::ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
-    : ShareConsumer(run, group, topics, {}) {}
 ShareConsumer::ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
                              const ShareConsumerOptions& options)
     : SimulatedClient(run) {
   ClientCalls(*this).start(group, topics, options);
 }
-ShareConsumer::ShareConsumer(Cluster& cluster, const std::string& group,
-                             const std::vector<std::string>& topics)
-    : ShareConsumer(cluster, group, topics, {}) {}
 ShareConsumer::ShareConsumer(Cluster& cluster, const std::string& group,
                              const std::vector<std::string>& topics, const ShareConsumerOptions& options)
     : SimulatedClient(cluster) {

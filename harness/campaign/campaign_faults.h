@@ -2,7 +2,6 @@
 #pragma once
 
 #include "harness/campaign/call_table.h"
-#include "harness/campaign/campaign_functions.h"
 #include "harness/process/faults/fault.h"
 #include "wavetank/campaign.h"
 

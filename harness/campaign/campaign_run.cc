@@ -370,7 +370,6 @@ Run& Run::named(const std::string& client) {
   return run;
 }
 bool Run::fault(const std::string& name) {
-  impl_.note_user_point(name);
   return impl_.fault(name);
 }
 std::uint64_t Run::below(std::uint64_t bound) {

@@ -64,7 +64,6 @@ class RunImpl final : private search::OutageHost {
   // Adds the rules of the run's faults, unless an earlier client has caused that.
   void arm();
   bool fault(const std::string& name);
-  void note_user_point(const std::string& name) { played_.user_points.insert(name); }
   bool process_fault(faults::Kind kind, const faults::Moment& moment, faults::KindSet sequels);
   // Notes that one of the run's faults without a rule strikes now.
   void strike(const faults::Fault& fault);
@@ -158,7 +157,7 @@ class RunImpl final : private search::OutageHost {
   std::optional<calls::CallWatch> call_watch_;                     // from the first call on
   std::array<std::uint64_t, calls::kCalls.size()> call_counts_{};  // until the run is healed
   std::set<std::string> expectations_;
-  bool has_connections_ = false;  // A process or wavetank::rdkafka has connected.
+  bool has_connections_ = false;  // A process has connected.
   std::optional<wt::harness::traffic::Taps> taps_;
   const wt::TimeNs epoch_ns_;
   wt::RandomStream random_;

@@ -1,10 +1,10 @@
-// The ClientPort of a campaign's run. Its clients are outside connections of the cluster without sockets.
+// The place where the processes of a campaign's run connect and where its time passes. Their connections are
+// outside connections of the cluster without sockets.
 #pragma once
 
 #include <set>
 
 #include "harness/campaign/campaign_run.h"
-#include "harness/campaign/client_port.h"
 #include "harness/campaign/run_processes.h"
 #include "harness/host/session/session.h"
 
@@ -12,35 +12,27 @@ namespace wavetank {
 inline namespace v1 {
 namespace detail {
 
-class RunPort final : public ClientPort,
-                      private wt::harness::Guest,
-                      private wt::harness::process::Surroundings {
+class RunPort final : private wt::harness::Guest, private wt::harness::process::Surroundings {
  public:
   // It is the current port of this thread until it is destroyed.
   explicit RunPort(sim::RunImpl& run);
   RunPort(const RunPort&) = delete;
   RunPort& operator=(const RunPort&) = delete;
   ~RunPort() override;
+  // Returns the port of the run on this thread, or null.
+  static RunPort* current() noexcept;
 
-  void attach(std::unique_ptr<PortUser> user) override;
-  PortUser* user() const override { return user_.get(); }
-  std::uint64_t seed() const override { return kernel_.seed(); }
-  std::vector<int> brokers() const override;
-  bool requires_sasl() const override;
+  std::uint64_t seed() const { return kernel_.seed(); }
   std::int64_t now_ns() const override { return kernel_.now(); }
-  std::int64_t began_ns() const override { return began_ns_; }
-  std::int64_t read_clock_ns() override;
-  void run_until(const std::function<bool()>& done, std::int64_t limit_ns) override;
-  std::uint64_t connect(int broker) override;
+  // Runs the cluster and the processes until `done` holds, the run has failed or the limit is reached.
+  void run_until(const std::function<bool()>& done, std::int64_t limit_ns);
   void write(std::uint64_t connection, std::string_view bytes) override;
   void close(std::uint64_t connection) override;
-  void begin_faults() override { run_.arm(); }
-  bool fault(const std::string& name) override { return !run_.is_healed() && run_.fault(name); }
-  bool warn(const std::string& name, const std::string& message) override;
   void note_event(const std::string& who, const std::string& what) override { run_.note_event(who, what); }
-  void note_failure(const std::string& check, const std::string& what) override;
+  void note_failure(const std::string& check, const std::string& what) override {
+    run_.note_failure(check, what);
+  }
   bool failed() const override { return run_.failed() || kernel_.finding().has_value(); }
-  [[noreturn]] void end_program() override { run_.fail("finding", "An invariant was violated."); }
 
   // Only a failure ends it early, which lets processes run ahead of the cluster.
   void sleep_until(wt::TimeNs time_ns);
@@ -49,7 +41,7 @@ class RunPort final : public ClientPort,
   void await_activity(wt::TimeNs deadline_ns, wt::TimeNs passive_until_ns = 0);
   // Ends the program if the run has failed.
   void raise_failure();
-  // The processes run beside the port's user, until the run ends.
+  // The port keeps the processes until the run ends.
   void attach_processes(std::unique_ptr<sim::RunProcesses> processes);
   sim::RunProcesses* processes() const { return processes_.get(); }
   wt::harness::process::Surroundings& surroundings() { return *this; }
@@ -63,7 +55,6 @@ class RunPort final : public ClientPort,
   }
   wt::TimeNs passive_until_ns() const override;
   bool is_woken() const;
-  void become_guest();
   void on_outputs(std::vector<wt::harness::Output>& outputs) override;
   void run() override;
   bool has_input() const override { return has_input_; }
@@ -74,9 +65,7 @@ class RunPort final : public ClientPort,
   wt::harness::SimulatedCluster& simulated_;
   wt::harness::Runner& runner_;
   wt::Kernel& kernel_;
-  ClientPort* const outer_;
-  const wt::TimeNs began_ns_;
-  std::unique_ptr<PortUser> user_;
+  RunPort* const outer_;
   std::unique_ptr<sim::RunProcesses> processes_;
   bool has_input_ = false;
   std::vector<wt::ConnectionId> blocked_;
@@ -84,8 +73,6 @@ class RunPort final : public ClientPort,
   std::vector<wt::ConnectionId> to_reset_;  // They were written to after the client had closed them.
   wt::TimeNs sleeps_until_ns_ = 0;
   std::optional<wt::TimeNs> activity_before_sleep_ns_;  // It is there if an activity ends the sleep.
-  wt::TimeNs clock_ns_ = 0;
-  std::uint64_t clock_reads_ = 0;  // These are the reads since the virtual clock overtook clock_ns_.
 };
 
 }  // namespace detail

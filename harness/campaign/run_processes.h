@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "harness/campaign/client_port.h"
 #include "harness/search/player.h"
+#include "sim/faults/rules.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -23,10 +23,11 @@ class RunProcesses {
 
   virtual ~RunProcesses() = default;
 
-  // --- as clients of the cluster, like a PortUser ---
+  // --- as clients of the cluster ---
   virtual void on_bytes(std::uint64_t connection, std::string_view bytes) = 0;
   virtual void on_closed(std::uint64_t connection, bool is_reset) = 0;
-  virtual void on_signal(std::uint64_t connection, detail::PortUser::Signal signal, bool restart) = 0;
+  // A rule kills, pauses or resumes the process behind a connection.
+  virtual void on_signal(const wt::FaultNotice& notice) = 0;
   // Any rule has hit a request of the connection.
   virtual void on_hit(std::uint64_t connection) = 0;
   // Any client has written to the connection.

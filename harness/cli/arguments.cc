@@ -37,7 +37,6 @@ struct ServeFlags {
   std::string clock = "flow";
   double rate = 1.0;
   std::optional<TimeNs> date_ns;
-  SkipArguments skip;
   std::int32_t partitions = 1;
   bool auto_create = true;
   std::vector<std::string> settings;
@@ -344,9 +343,6 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
                "Detect a crashed broker when its session expires, instead of at once");
   app.add_flag("--real-delays", flags.real_delays, "Add realistic latency between brokers and services");
 
-  app.option_defaults()->group(kOlderFeatures);
-  add_skip_options(app, flags.skip);
-
   app.option_defaults()->group("Recording and output");
   auto* record = add_value(app, "--record", "FILE", flags.record, "Record the run to this file");
   app.add_flag("--no-record", flags.no_record, "Record nothing, not even in memory for a fixture's warnings")
@@ -471,7 +467,6 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   out.ready_file = flags.ready_file;
   out.exit_with_parent = flags.exit_with_parent;
   out.follow = flags.follow;
-  out.skip = flags.skip;
   const Status valid = cluster::validate(cluster);
   if (valid.ok()) return out;
   // A note on a config file may explain the refusal, and only a cluster that starts would print it.
@@ -541,14 +536,13 @@ void add_other_commands(CLI::App& app, Arguments& out) {
                   "The page to write. Without it, the recording's name with .html is used")
       ->option_text("FILE");
   // These two have parsers of their own, and are only listed here.
-  app.add_subcommand("test", kTestSummary);
-  app.add_subcommand("explore", "Find the faults that your service does not survive");
+  app.add_subcommand("test", summary_of_linux_command(kTestSummary));
+  app.add_subcommand("explore",
+                     summary_of_linux_command("Find the faults that your service does not survive"));
   add_dump_command(app, out.dump);
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");
   version_app.footer("Examples:\n  wavetank version");
-  // This older command comes last, but stays in the list, from which scripts read the commands.
-  add_clock_command(app, out.clock);
 }
 
 }  // namespace
@@ -595,7 +589,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   app.require_subcommand(1);
   app.footer(
       "Examples:\n  wavetank test -- pytest\n"
-      "  wavetank explore --virtual-time --load orders=orders.txt --service 'python3 billing.py'\n"
+      "  wavetank explore --load orders=orders.txt --service 'python3 billing.py'\n"
       "  wavetank demo\n  wavetank serve --topic orders:3:3\n  wavetank run scenarios/\n"
       "  wavetank replay run.wtj\n"
       "\n'wavetank COMMAND --help' explains a command.");
@@ -612,10 +606,10 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     return usage_error("There is no command '" + arguments.front() + "'; there are " + commands_of(app) +
                        ".");
   }
-  const std::vector<std::string> words = arguments;
+  const std::string name = arguments.front();
   std::vector<std::string> command;
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
-  const bool takes_command = words.front() == "serve" || words.front() == "run" || words.front() == "clock";
+  const bool takes_command = name == "serve" || name == "run";
   if (takes_command && dashes != arguments.end()) {
     command.assign(dashes + 1, arguments.end());
     arguments.erase(dashes, arguments.end());
@@ -636,7 +630,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
                               !app.remaining(true).empty() && !app.remaining(true).front().starts_with('-');
     return usage_error(unknown_option_problem(app).value_or(error.what()) +
                            (lacks_dashes ? "\nA command to run goes after '--'." : ""),
-                       has_command(app, words.front()) ? words.front() + " " : "");
+                       has_command(app, name) ? name + " " : "");
   }
   if (serve_app.parsed()) {
     if (const Status fits = check_data_options(serve_app, serve.data, serve.resume); !fits.ok())
@@ -644,20 +638,10 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     serve.has_default_brokers = serve_app.count("--brokers") == 0;
     StatusOr<ServeArguments> parsed = serve_arguments(serve);
     if (!parsed.ok()) return usage_error(std::string(message_of(parsed.status())));
-    if (serve.skip.is_on && command.empty()) {
-      return usage_error(
-          "--skip-idle needs '-- COMMAND'. For tests that start their own clusters, use 'wavetank clock'.");
-    }
     out.serve = std::move(*parsed);
-    out.serve.words = words;
     out.serve.command = std::move(command);
     out.command = Arguments::Command::serve;
     return out;
-  }
-  if (app.got_subcommand("clock")) {
-    if (command.empty()) return usage_error("Name the command after '--', as in 'wavetank clock -- pytest'.");
-    out.clock.command = std::move(command);
-    out.command = Arguments::Command::clock;
   }
   if (app.got_subcommand("dump")) out.command = Arguments::Command::dump;
   if (app.got_subcommand("replay")) out.command = Arguments::Command::replay;

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/clock_command.h"
 #include "harness/core/journal/resume_point.h"
 #include "harness/host/session/session.h"
 
@@ -48,8 +47,6 @@ struct ServeArguments {
   bool follow = false;  // the story goes to standard error
   // Run beside the cluster, which ends with it; empty: the cluster serves until a signal comes.
   std::vector<std::string> command;
-  SkipArguments skip;
-  std::vector<std::string> words;  // The program's arguments, with which --skip-idle starts it again.
 };
 
 struct ReplayArguments {
@@ -127,7 +124,6 @@ struct Arguments {
   enum class Command : std::uint8_t {
     none,
     serve,
-    clock,
     dump,
     replay,
     demo,
@@ -146,7 +142,6 @@ struct Arguments {
   std::string out;
   std::string error;
   ServeArguments serve;
-  ClockArguments clock;
   DumpArguments dump;
   ReplayArguments replay;
   DemoArguments demo;

@@ -19,13 +19,12 @@ constexpr const char* kDumpExamples =
     "The exit code is 4 if the cluster cannot be reached or dumped, or the file cannot be written.";
 
 // Every other flag of `serve` describes the cluster, which a recording has fixed.
-constexpr auto kFlagsWithResume = std::to_array<std::string_view>(
-    {"--resume",          "--until",       "--until-entry",   "--control-port",
-     "--listen",          "--clock",       "--rate",          "--record",
-     "--no-record",       "--follow",      "--ready-file",    "--exit-with-parent",
-     "--skip-idle",       "--tls-cert",    "--tls-key",       "--tls-ca",
-     "--tls-client-auth", "--port",        "--pulsar-port",   "--admin-port",
-     "--registry-port",   "--exempt-peer", "--exempt-process"});
+constexpr auto kFlagsWithResume =
+    std::to_array<std::string_view>({"--resume",    "--until",       "--until-entry", "--control-port",
+                                     "--listen",    "--clock",       "--rate",        "--record",
+                                     "--no-record", "--follow",      "--ready-file",  "--exit-with-parent",
+                                     "--tls-cert",  "--tls-key",     "--tls-ca",      "--tls-client-auth",
+                                     "--port",      "--pulsar-port", "--admin-port",  "--registry-port"});
 
 // Also reads the times that the pages print: "0:01.5", "01:02:03" and "2 d 01:02:03".
 std::optional<DurationNs> timeline_time_in(std::string_view text) {

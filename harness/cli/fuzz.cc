@@ -251,7 +251,6 @@ std::vector<Supplement> supplements() {
           {fuzzer::quorum_workload(true), of_quorum, ", with a quorum and a replicated log"}};
 }
 
-// These runs come last, so that the numbers in stored results still name the same runs.
 StatusOr<Runs> with_request_runs(const Runs& runs, scenario::Scenario workload,
                                  const FuzzArguments& arguments, const fuzzer::Wanted& wanted) {
   auto listed = fuzzer::request_faults_of(workload, arguments.passes, wanted);

@@ -14,9 +14,6 @@
 
 namespace wt::harness::cli {
 
-// The options of this group come last, after the examples.
-inline constexpr const char* kOlderFeatures = "Older features, which are maintained but not extended";
-
 class HelpFormatter final : public CLI::FormatterBase {
  public:
   std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode /*mode*/) const override {
@@ -27,15 +24,9 @@ class HelpFormatter final : public CLI::FormatterBase {
       if (!option->get_group().empty()) arguments += row(option->get_name(true), description_of(*option));
     }
     std::string sections = section("Arguments", arguments);
-    std::string older;
     for (const std::string& group : app->get_groups()) {
       const auto is_member = [&group](const CLI::Option* option) { return option->get_group() == group; };
-      const std::string rows = option_rows(app->get_options(is_member));
-      if (group == kOlderFeatures) {
-        older += rows;
-      } else {
-        sections += section(group == "OPTIONS" ? "Options" : group, rows);
-      }
+      sections += section(group == "OPTIONS" ? "Options" : group, option_rows(app->get_options(is_member)));
     }
     std::vector<const CLI::App*> commands;
     for (const CLI::App* part : app->get_subcommands({})) {
@@ -47,12 +38,11 @@ class HelpFormatter final : public CLI::FormatterBase {
       }
     }
     if (!commands.empty()) usage += " COMMAND";
-    if (name.ends_with(" test") || name.ends_with(" clock")) usage += " -- COMMAND";
+    if (name.ends_with(" test")) usage += " -- COMMAND";
     if (name.ends_with(" serve") || name.ends_with(" run") || name.ends_with(" explore"))
       usage += " [-- COMMAND]";
     return wrapped(app->get_description(), kColumns) + "\n" + usage + "\n" + sections +
-           section("Subcommands", command_rows(commands)) + "\n" + app->get_footer() + "\n" +
-           section(kOlderFeatures, older);
+           section("Subcommands", command_rows(commands)) + "\n" + app->get_footer() + "\n";
   }
 
  private:

@@ -201,11 +201,6 @@ std::vector<std::string> addresses_as_variables(const Session& session, const st
 }
 
 int serve(const ServeArguments& arguments) {
-  if (arguments.skip.is_on) {
-    if (const std::optional<int> code =
-            restart_on_clock(arguments.skip, arguments.words, arguments.exit_with_parent))
-      return *code;
-  }
   block_signals();
   const std::function<bool()> has_parent_ended = arguments.exit_with_parent ? watch_parent() : nullptr;
   raise_descriptor_limit();
@@ -243,9 +238,9 @@ int serve(const ServeArguments& arguments) {
   if (!control.ok()) return complain(message_of(control.status()));
   std::string url = (*control)->url();
   if (!told.empty()) url = "http://" + http.advertised_host + ":" + std::to_string((*control)->port());
-  const Status attached =
-      agent->attach(session, arguments.exit_with_parent, addresses_as_variables(session, url));
-  if (!attached.ok()) return complain(message_of(attached));
+  if (agent != nullptr) agent->join(session);
+  if (const Status watched = watch_clients_of_server(session, arguments.exit_with_parent); !watched.ok())
+    return complain(message_of(watched));
   Follower follower(backend);
   if (arguments.follow) follower.look();  // before the first client can come
   if (session.options().cluster.replicated) std::fprintf(stderr, "wavetank: note: %s\n", kPulsarIsClosed);
@@ -275,7 +270,6 @@ int serve(const ServeArguments& arguments) {
   };
   Status saved;
   const bool fine = wait_for_end(session, over, [&] {
-    agent->wait_for_ending();
     if (explains_failure && child->exit_code().value_or(0) != 0)
       std::fprintf(stderr, "wavetank: %s\n%s", kTimelineBelowServe, backend.story().c_str());
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();

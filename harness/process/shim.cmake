@@ -47,7 +47,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   target_link_options(wt_shim PRIVATE -fno-sanitize=all LINKER:-z,defs LINKER:-z,now LINKER:-z,initfirst)
   add_custom_command(OUTPUT ${shim_image} DEPENDS wt_shim VERBATIM
     COMMAND ${CMAKE_COMMAND} -DLIBRARY=$<TARGET_FILE:wt_shim> -DSOURCE=${shim_image} -DNAME=wavetank_shim
-            -P ${CMAKE_CURRENT_LIST_DIR}/../frozen/skip/preload.cmake)
+            -P ${CMAKE_CURRENT_LIST_DIR}/embed_binary.cmake)
 
   # The loader is no target, because a project's flags for coverage or profiles would need libc.
   file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/shim/protocol.h address REGEX "define WT_LOADER_ADDRESS")
@@ -63,7 +63,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
     COMMAND ${plain_compiler} ${freestanding} -std=gnu11 -D_GNU_SOURCE -I${wavetank_SOURCE_DIR} -fPIE -fvisibility=hidden
             -static -nostdlib -Wl,${placement}=${address},--no-relax ${sources} -o ${loader}
     COMMAND ${CMAKE_COMMAND} -DLIBRARY=${loader} -DSOURCE=${loader_image} -DNAME=wavetank_loader
-            -P ${CMAKE_CURRENT_LIST_DIR}/../frozen/skip/preload.cmake)
+            -P ${CMAKE_CURRENT_LIST_DIR}/embed_binary.cmake)
 else()
   foreach(name shim loader)
     file(CONFIGURE OUTPUT ${${name}_image} CONTENT

@@ -74,7 +74,6 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
         {facts.longest_delay_ns, faults::row_of(fault.kind).delay_ms * kMillisecond_ns, fault.outage_ns()});
     if (faults::row_of(fault.kind).has(faults::gives_retriable_error))
       facts.error_delay_ns = std::max(facts.error_delay_ns, fault.delay_ms * kMillisecond_ns);
-    if (fault.kind == refused) facts.refusal_delay_ns = fault.delay_ms * kMillisecond_ns;
     facts.breaks |= !faults::kHandovers.has(fault.kind) &&
                     !faults::KindSet{slow_thread, slow, late, peer_slow}.has(fault.kind);
     if (fault.kind == unclean_election) facts.unclean_elections.push_back(fault.site.topic);
@@ -124,34 +123,27 @@ Outcome outcome_of(const oracle::Judgement& judgement, const Baseline& baseline,
   return outcome;
 }
 
-std::optional<SearchError> introduce(std::span<const Baseline> baselines, const Settings& settings,
-                                     Summary& summary) {
+std::optional<SearchError> introduce(const Baseline& baseline, const Settings& settings, Summary& summary) {
   using DoubtKind = oracle::Doubt::Kind;
-  std::set<std::string> matched;
   std::optional<SearchError> error;
-  for (std::size_t index = 0; index < baselines.size(); ++index) {
-    const Baseline& baseline = baselines[index];
-    const std::string where = baselines.size() == 1 ? "" : " (cluster " + std::to_string(index + 1) + ")";
-    const auto add = [&where](const std::vector<std::string>& lines, std::vector<std::string>& all) {
-      for (const std::string& line : lines) all.push_back(line + where);
-    };
-    add(oracle::describe_roles(baseline.roles), summary.roles);
-    add(baseline.mask_lines, summary.masks);
-    add(baseline.promise_lines, summary.promises);
-    add(baseline.uncompared_lines, summary.uncompared);
-    add(baseline.warnings, summary.warnings);
-    add(baseline.limits, summary.limits);
-    matched.insert(baseline.roles.matched_overrides.begin(), baseline.roles.matched_overrides.end());
-    for (const oracle::Doubt& doubt : baseline.doubts) {
-      const std::string text = doubt_text(doubt, settings);
-      summary.doubts.push_back(text);
-      if (doubt.kind == DoubtKind::check_fails || doubt.kind == DoubtKind::check_varies)
-        error = SearchError{Reason::fails_without_faults, text};
-      if (doubt.kind == DoubtKind::nothing_compared && !error)
-        error = SearchError{Reason::inconclusive,
-                            absl::StrJoin(summary.doubts, "\n") +
-                                (settings.front_end == FrontEnd::command ? " See --check." : "")};
-    }
+  const auto add = [](const std::vector<std::string>& lines, std::vector<std::string>& all) {
+    all.insert(all.end(), lines.begin(), lines.end());
+  };
+  add(oracle::describe_roles(baseline.roles), summary.roles);
+  add(baseline.mask_lines, summary.masks);
+  add(baseline.promise_lines, summary.promises);
+  add(baseline.uncompared_lines, summary.uncompared);
+  add(baseline.warnings, summary.warnings);
+  add(baseline.limits, summary.limits);
+  for (const oracle::Doubt& doubt : baseline.doubts) {
+    const std::string text = doubt_text(doubt, settings);
+    summary.doubts.push_back(text);
+    if (doubt.kind == DoubtKind::check_fails || doubt.kind == DoubtKind::check_varies)
+      error = SearchError{Reason::fails_without_faults, text};
+    if (doubt.kind == DoubtKind::nothing_compared && !error)
+      error = SearchError{Reason::inconclusive,
+                          absl::StrJoin(summary.doubts, "\n") +
+                              (settings.front_end == FrontEnd::command ? " See --check." : "")};
   }
   if (error && error->reason == Reason::fails_without_faults) return error;
   // A choice that names nothing would silently have no effect.
@@ -160,12 +152,13 @@ std::optional<SearchError> introduce(std::span<const Baseline> baselines, const 
   };
   for (const auto* given : {&settings.overrides.spare, &settings.overrides.target}) {
     for (const std::string& pattern : *given) {
-      if (!matched.contains(pattern)) return usage("'" + pattern + "' matches none of the clients above.");
+      if (!baseline.roles.matched_overrides.contains(pattern))
+        return usage("'" + pattern + "' matches none of the clients above.");
     }
   }
-  const StatusOr<std::vector<std::string>> unmatched = oracle::unmatched_promises(baselines);
+  const StatusOr<std::vector<std::string>> unmatched = oracle::unmatched_promises(baseline);
   if (!unmatched.ok()) return usage(message_of(unmatched.status()));
-  std::ranges::copy(*unmatched, back_inserter(summary.warnings));
+  add(*unmatched, summary.warnings);
   if (error) error->message = introduction_text(summary, true) + error->message;
   return error;
 }

@@ -1,8 +1,6 @@
 // Brings a run before the oracle.
 #pragma once
 
-#include <span>
-
 #include "harness/check/oracle/oracle.h"
 #include "harness/search/evidence.h"
 #include "harness/search/loop.h"
@@ -17,10 +15,9 @@ Outcome outcome_of(const oracle::Judgement& judgement, const Baseline& baseline,
                    const oracle::Observation& run, const Trial& trial, const oracle::FaultFacts& facts,
                    const Settings& settings);
 
-// Puts the roles, masks, promises, warnings, limits and doubts of the baselines into the summary. Returns why
-// they are no basis for a search.
-std::optional<SearchError> introduce(std::span<const Baseline> baselines, const Settings& settings,
-                                     Summary& summary);
+// Puts the roles, masks, promises, warnings, limits and doubts of the baseline into the summary. Returns why
+// it is no basis for a search.
+std::optional<SearchError> introduce(const Baseline& baseline, const Settings& settings, Summary& summary);
 
 // Whether the check has printed the expected lines although the service has done no work.
 bool is_blind(const Baseline& baseline, const std::optional<CheckOutput>& without_work);

@@ -149,7 +149,7 @@ bool matters_at_start(const Fault& fault) {
 Group representatives(const Group& group, const Catalogue& catalogue) {
   if (group.empty()) return {};
   const Fault& fault = group.front().fault();
-  const WorkSpan& span = catalogue.work.at(group.front().step->cluster);
+  const WorkSpan& span = catalogue.work;
   const auto time_of = [](const Member& member) { return member.occurrence().time_ns; };
   const auto work = std::ranges::lower_bound(group, span.begin_ns, {}, time_of);
   const auto idle = std::max(work, std::ranges::upper_bound(group, span.end_ns, {}, time_of));
@@ -163,9 +163,7 @@ Group representatives(const Group& group, const Catalogue& catalogue) {
     const auto lookup = std::ranges::find_if(
         group.begin(), work, [](const Member& one) { return one.occurrence().locates_input; });
     if (lookup != work && lookup != group.begin()) chosen.push_back(*lookup);
-    // In real time the number of a poll says little about the work at that moment.
-    if (catalogue.is_repeatable && count > 0 && work + count / 2 != group.begin())
-      chosen.push_back(work[count / 2]);
+    if (count > 0 && work + count / 2 != group.begin()) chosen.push_back(work[count / 2]);
     return chosen;
   }
   if (count > 0) chosen.push_back(*work);
@@ -239,15 +237,13 @@ std::string form_tag(std::uint64_t form) {
 void add_trials(const Member& member, std::vector<Trial>& trials) {
   const Fault fault = member.step->at(member.nth);
   trials.push_back({.faults = {fault},
-                    .cluster = member.step->cluster,
                     .is_in_outage_stage =
                         faults::kOutageStage.has(fault.kind) || fault.moment.effect == Effect::registry});
-  for (const Fault& sequel : member.step->sequels) trials.push_back({{fault, sequel}, member.step->cluster});
+  for (const Fault& sequel : member.step->sequels) trials.push_back({{fault, sequel}});
 }
 
-const Step* find_step(const Catalogue& catalogue, const std::string& stem, const Trial& trial, Fault& found) {
+const Step* find_step(const Catalogue& catalogue, const std::string& stem, Fault& found) {
   for (const Step& step : catalogue.steps) {
-    if (!trial.faults.empty() && step.cluster != trial.cluster) continue;
     const auto sequel = std::ranges::find(step.sequels, stem, &Fault::stem);
     if (step.fault.stem != stem && sequel == step.sequels.end()) continue;
     found = sequel == step.sequels.end() ? step.fault : *sequel;
@@ -270,22 +266,19 @@ std::vector<Fault> faults_at_work(const Step& step, std::uint64_t number, const 
   return tag.empty() || is_tag_known || step.has_several_forms ? found : std::vector<Fault>();
 }
 
-// Returns the faults that one part of a trial's name may mean, and sets the trial's cluster.
-std::vector<Fault> faults_named(const Catalogue& catalogue, const std::string& name, Trial& trial) {
+// Returns the faults that one part of a trial's name may mean.
+std::vector<Fault> faults_named(const Catalogue& catalogue, const std::string& name) {
   // The name of a file can end in " #" too, but no number follows there.
   const std::size_t mark = name.rfind(" #");
   std::uint64_t number = 1;
   const bool has_number = mark != std::string::npos && absl::SimpleAtoi(name.substr(mark + 2), &number);
   if (!has_number) number = 1;
-  std::string stem = has_number ? name.substr(0, mark) : name;
-  if (stem.starts_with(faults::kFormerRebalanceName))
-    stem.replace(0, faults::kFormerRebalanceName.size(), faults::row_of(Kind::rebalance).name);
+  const std::string stem = has_number ? name.substr(0, mark) : name;
   Fault fault;
-  const Step* step = find_step(catalogue, stem, trial, fault);
+  const Step* step = find_step(catalogue, stem, fault);
   const std::string bare = step == nullptr ? stem_of_name(stem) : stem;
-  if (step == nullptr) step = find_step(catalogue, bare, trial, fault);
+  if (step == nullptr) step = find_step(catalogue, bare, fault);
   if (step == nullptr || number == 0) return {};
-  trial.cluster = step->cluster;
   const std::string suffix = stem.substr(bare.size());
   return fault.moment.steps.empty() || suffix == faults::kAtPass ? std::vector{fault.at(number)}
                                                                  : faults_at_work(*step, number, suffix);
@@ -320,7 +313,7 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
     for (std::size_t situation = 0; const Member& member : classes_of(group, catalogue, untried)) {
       const Fault& fault = member.fault();
       const bool rarely_finds = faults::row_of(fault.kind).has(faults::rarely_finds);
-      const bool is_at_start = member.occurrence().time_ns < catalogue.work.at(member.step->cluster).begin_ns;
+      const bool is_at_start = member.occurrence().time_ns < catalogue.work.begin_ns;
       std::vector<Trial> trials;
       add_trials(member, trials);
       for (Trial& trial : trials)
@@ -422,11 +415,11 @@ std::vector<Trial> pair_trials(const Catalogue& catalogue) {
   for (const Step& first : catalogue.steps) {
     if (!kFirsts.has(first.fault.kind) || is_poll(first.fault) || first.occurrences.empty()) continue;
     for (const Step& second : catalogue.steps) {
-      if (second.cluster != first.cluster || !kSeconds.has(second.fault.kind)) continue;
+      if (!kSeconds.has(second.fault.kind)) continue;
       // The rule of the second fault does not count a request that the first rule has taken.
       const bool same_site = second.fault.site == first.fault.site;
       if (same_site || second.occurrences.size() > 1)
-        trials.push_back({{first.fault.at(1), second.fault.at(same_site ? 1 : 2)}, first.cluster});
+        trials.push_back({{first.fault.at(1), second.fault.at(same_site ? 1 : 2)}});
     }
   }
   return trials;
@@ -437,7 +430,7 @@ TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial) {
   TimeNs first_ns = kNever_ns;
   for (const Fault& fault : trial.faults) {
     Fault found;
-    const Step* const step = find_step(catalogue, fault.stem, trial, found);
+    const Step* const step = find_step(catalogue, fault.stem, found);
     if (step == nullptr || fault.nth == 0 || fault.subject() == Subject::input) return 0;
     if (step->fault.stem == fault.stem && fault.nth <= step->occurrences.size())
       first_ns = std::min(first_ns, step->occurrences[fault.nth - 1].time_ns);
@@ -451,10 +444,10 @@ std::pair<std::vector<Trial>, std::string> find_trials(const Catalogue& catalogu
   if (flows && !catalogue.flowing) return {{}, name};
   for (const std::string& part :
        std::vector<std::string>(absl::StrSplit(name.substr(flows ? kFlowingPrefix.size() : 0), " + "))) {
-    for (Trial& trial : std::exchange(trials, {})) {
+    for (const Trial& trial : std::exchange(trials, {})) {
       // A step has other passes between the polls when the input flows.
-      std::vector<Fault> named = flows ? faults_named(*catalogue.flowing, part, trial) : std::vector<Fault>();
-      if (named.empty() || named.front().has_rule()) named = faults_named(catalogue, part, trial);
+      std::vector<Fault> named = flows ? faults_named(*catalogue.flowing, part) : std::vector<Fault>();
+      if (named.empty() || named.front().has_rule()) named = faults_named(catalogue, part);
       for (const Fault& fault : named) trials.emplace_back(trial).faults.push_back(fault);
     }
     if (trials.empty()) return {{}, part};

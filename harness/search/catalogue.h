@@ -36,7 +36,6 @@ struct Step {
   Fault fault;
   std::vector<Occurrence> occurrences{};
   std::vector<Fault> sequels{};  // A run passes these only after the fault has struck.
-  std::size_t cluster = 0;
   bool has_several_forms = false;
 
   // The fault at one of its occurrences, with the names that it has there.
@@ -51,7 +50,7 @@ struct WorkSpan {
 
 struct Catalogue {
   std::vector<Step> steps;
-  std::vector<WorkSpan> work;  // by cluster
+  WorkSpan work;
   // Each of these has a run as it is, after those of the classes.
   std::vector<Fault> listed;
   std::map<std::string, std::string> tests;  // Under `wavetank test`, the test of each fault by its stem.
@@ -60,7 +59,6 @@ struct Catalogue {
   bool has_outage_stage = false;  // Only the oracle can tell how long a run with an outage must last.
   // The steps with flowing input, if a run without faults has had the usual result with that.
   std::shared_ptr<const Catalogue> flowing;
-  bool is_repeatable = false;  // Its runs are a function of their seed and their faults.
 };
 
 // One trial for each class: the occurrences that strike the same step in the same situation. The trials begin

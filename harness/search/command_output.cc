@@ -114,11 +114,6 @@ Lines recognised_failure(const std::string& output) {
   return shortened_lines(std::move(excerpt));
 }
 
-std::string failure_text(const std::string& output) {
-  const Lines excerpt = recognised_failure(output);
-  return absl::StrJoin(excerpt.empty() ? last_lines(output, 1) : excerpt, " ");
-}
-
 enum class TraceLine : std::uint8_t { none, filler, own_frame, own_python_frame };
 
 // It knows the stack traces of Python, Go, Java and Node.
@@ -149,27 +144,6 @@ Lines last_lines(const std::string& text, std::size_t count) {
 Lines failure_excerpt(const std::string& output) {
   Lines excerpt = recognised_failure(output);
   return excerpt.empty() ? last_lines(output, kExcerptLines) : excerpt;
-}
-
-std::string failure_signature(const std::string& output) {
-  Lines words = absl::StrSplit(failure_text(output), ' ', absl::SkipEmpty());
-  std::erase_if(
-      words, [](const std::string& word) { return word.find_first_of("0123456789/") != std::string::npos; });
-  return absl::StrJoin(words, " ");
-}
-
-bool may_concern_process(const std::string& output) {
-  const std::string text = failure_text(output);
-  return text.empty() ||
-         has_any(text, {"poll(", "wait(", "returncode", "alive", "running", "died", "dead", "exit", "kill",
-                        "crash", "terminated", "signal", "process", "-9", "137"});
-}
-
-// Each client library has its own words for UNKNOWN_SERVER_ERROR and NotAllowedError.
-bool names_refusal(const std::string& output) {
-  return has_any(output, {"unknown_server_error", "unknownserver", "unknownerror", "notallowed",
-                          "checksumerror", "unknown broker error", "experienced an unexpected error",
-                          "unexpected (unknown?) server error"});
 }
 
 // psql prints "ERROR:", and the clients of MySQL and MariaDB "ERROR 1064".

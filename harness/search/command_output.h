@@ -10,12 +10,6 @@ std::vector<std::string> last_lines(const std::string& text, std::size_t count);
 
 // Returns the failed assertion of a common test runner, or else the last lines.
 std::vector<std::string> failure_excerpt(const std::string& output);
-// The excerpt without the words that differ between runs, such as numbers and paths.
-std::string failure_signature(const std::string& output);
-// Whether the test may have failed because a process that it started has ended. A silent failure may be one.
-bool may_concern_process(const std::string& output);
-// Whether the test has printed the error that the fault `refuse` gives.
-bool names_refusal(const std::string& output);
 
 // Returns the first line with an error of an SQL client, or nothing.
 std::string first_sql_error(const std::string& output);

@@ -17,7 +17,7 @@ std::vector<Fault> deploy_carriers(const Catalogue& catalogue) {
     for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
       const Occurrence& one = step.occurrences[nth - 1];
       if (one.is_alias || one.is_spared || one.purpose != faults::Purpose::work ||
-          one.time_ns < catalogue.work.front().begin_ns)
+          one.time_ns < catalogue.work.begin_ns)
         continue;
       // The names of one action can differ in their data.
       const bool has_action = !fault.has_rule() && one.action != 0;

@@ -49,10 +49,9 @@ void add_differences(const oracle::Judgement& judgement, const Baseline& baselin
 }  // namespace
 
 void add_timeline(const History& history, const Baseline* baseline, Outcome& outcome) {
-  // In real time, the test's failed assertion needs room too.
-  const std::size_t most_lines = history.events ? 15 : 12;
+  constexpr std::size_t kMostLines = 15;
   const Deviation deviation = deviation_of(history, baseline, outcome.verdict);
-  outcome.timeline = excerpt_of(deviation, most_lines);
+  outcome.timeline = excerpt_of(deviation, kMostLines);
   outcome.output.clear();
   for (const std::size_t index : deviation.unusual_output)
     outcome.output.push_back(plain_line(deviation.run[index].text));
@@ -68,9 +67,7 @@ void add_evidence(const oracle::Judgement& judgement, const Baseline& baseline,
     outcome.verdict.record = judgement.check_lines[0];
   add_timeline(run.history, &baseline, outcome);
   add_differences(judgement, baseline, outcome);
-  // In real time the extent of one bug varies from run to run.
-  if (baseline.time == oracle::TimeKind::simulated)
-    outcome.signature.extent = extent_of(judgement, baseline, run);
+  outcome.signature.extent = extent_of(judgement, baseline, run);
   outcome.signature.recovers = run.unhandled.empty();
   std::ranges::copy(judgement.check_lines, back_inserter(outcome.differences));
   if (!judgement.check_lines.empty() && run.check && run.check->exit_code != 0) {

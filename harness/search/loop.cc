@@ -17,26 +17,22 @@ namespace {
 
 json::value job_to_json(const Job& job) {
   return json::object{{"faults", faults::to_json(job.trial.faults)},
-                      {"cluster", job.trial.cluster},
                       {"seed", static_cast<std::int64_t>(job.trial.seed)},
                       {"flows", job.trial.has_flowing_input},
                       {"test", job.trial.test},
                       {"purpose", static_cast<int>(job.purpose)},
                       {"is_thorough", job.is_thorough},
-                      {"patient", job.patient},
                       {"run", job.run}};
 }
 
 Job job_from_json(const json::value& value) {
   const auto number = [&value](const char* name) { return static_cast<std::size_t>(number_at(value, name)); };
   return {.trial = {.faults = faults::faults_from_json(member(value, "faults")),
-                    .cluster = number("cluster"),
                     .seed = number("seed"),
                     .has_flowing_input = flag_at(value, "flows"),
                     .test = text_at(value, "test")},
           .purpose = static_cast<Job::Purpose>(number("purpose")),
           .is_thorough = flag_at(value, "is_thorough"),
-          .patient = flag_at(value, "patient"),
           .run = number("run")};
 }
 
@@ -76,11 +72,7 @@ std::int64_t cost_of(const Trial& trial) {
 class SearchLoop {
  public:
   SearchLoop(const Plan& plan, Runner& runner, const Settings& settings, SearchState& state)
-      : plan_(plan),
-        runner_(runner),
-        settings_(settings),
-        state_(state),
-        sweep_(plan, settings.repeats, state.catalogue.is_repeatable) {
+      : plan_(plan), runner_(runner), settings_(settings), state_(state), sweep_(plan, settings.repeats) {
     if (runner.isolation() == Runner::Isolation::none && settings.jobs == 1) return;
     if (runner.isolation() == Runner::Isolation::process_for_each_job) {
       // Only this process has the snapshots of the runs without faults, and one fault needs no other job.
@@ -88,16 +80,13 @@ class SearchLoop {
       runner.release();
     }
     workers_.emplace([&runner](const json::value& request) { return perform_request(runner, request); },
-                     runner.isolation() == Runner::Isolation::process_for_each_run
-                         ? WorkerPool::Lifetime::one_request
-                         : WorkerPool::Lifetime::many_requests);
+                     WorkerPool::Lifetime::many_requests);
   }
 
   bool run() {
     while (!is_ended_ && !settings_.is_interrupted()) {
       if (settings_.is_time_over()) sweep_.stop_trying();
-      const bool has_room =
-          (!workers_ || workers_->busy() < std::min(settings_.jobs, state_.most_jobs)) && !is_out_of_time();
+      const bool has_room = !workers_ || workers_->busy() < std::min(settings_.jobs, state_.most_jobs);
       if (std::optional<Job> job = has_room ? sweep_.next() : std::nullopt) {
         start(*std::move(job));
       } else if (pending_.empty()) {
@@ -105,27 +94,21 @@ class SearchLoop {
       } else if (const std::optional<WorkerPool::Done> done = workers_->wait()) {
         pending_.at(done->id).second = outcome_of_result(done->result);
       }
-      take_outcomes(state_.catalogue.is_repeatable);
-      runner_.poll();
+      take_outcomes(true);
       show_progress();
     }
     if (!workers_ && runner_.isolation() == Runner::Isolation::process_for_each_job) runner_.release();
     workers_.reset();
     take_outcomes(false);
-    sweep_.abandon();
     settings_.tell("", true);
     conclude();
     return !settings_.is_interrupted();
   }
 
  private:
-  // A simulated finding counts only once it is confirmed, and its few runs are short.
-  bool is_out_of_time() const { return settings_.is_grace_over() && !state_.catalogue.is_repeatable; }
-
   void start(Job job) {
     job.run = state_.last_run + 1;
-    // A harmless kill or a run without some input may have to follow.
-    state_.last_run += job.trial.has(faults::kKills) || job.trial.has({Kind::refused}) ? 2U : 1U;
+    state_.last_run += 2;  // A run without some input may have to follow.
     auto& [kept, outcome] = pending_[job.run];
     kept = std::move(job);
     if (!workers_) {
@@ -197,8 +180,7 @@ class SearchLoop {
 
   void conclude() {
     Summary& summary = state_.summary;
-    if (state_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence &&
-        !summary.is_of_tests()) {
+    if (settings_.only.empty() && !settings_.every_occurrence && !summary.is_of_tests()) {
       const bool can_ask = settings_.front_end == FrontEnd::command;
       summary.classes = {plan_.describe_classes() + (can_ask ? " --every-occurrence tries them all." : ""),
                          describe_untried_paths(state_.catalogue)};
@@ -209,30 +191,19 @@ class SearchLoop {
     summary.outcomes = sweep_.outcomes();
     summary.findings = sweep_.findings();
     summary.planned = std::ssize(summary.outcomes) + std::ssize(sweep_.untried());
-    if (!settings_.course.empty() && !summary.outcomes.empty() &&
-        std::ranges::count(summary.outcomes, settings_.course, &Outcome::course) == 0) {
-      summary.warnings.emplace_back(
-          "This run has another schedule than the reported one, so its fault may have hit another step. "
-          "The service, its input, the options or the host are not the same.");
-      settings_.tell("warning   " + summary.warnings.back() + "\n", false);
-    }
     if (sweep_.untried().empty() || is_ended_ || settings_.promises.allows_untried) return;
     const Trial first = plan_.at(*sweep_.untried().begin());
     const std::string sentence = describe_untried(first);
     if (settings_.is_interrupted()) return summary.doubts.push_back(sentence);
     const std::string advice =
-        absl::StrCat(" Raise ", settings_.option("time"),
-                     settings_.front_end == FrontEnd::function ? "" : " or " + settings_.option("jobs"));
+        absl::StrCat(" Raise ", settings_.option("time"), " or ", settings_.option("jobs"));
     if (first.is_in_outage_stage) return summary.unseen.push_back(sentence + advice + ".");
     // A campaign's last runs are for the cluster's own points and for random pairs.
     if (first.has(faults::Subject::cluster) || plan_.is_random_list(*sweep_.untried().begin()))
       return summary.limits.push_back(sentence + advice + ".");
     if (summary.is_of_tests()) return summary.doubts.push_back(sentence + advice + ".");
-    const std::string accept = settings_.front_end == FrontEnd::command ? ", or see --allow untried."
-                               : settings_.front_end == FrontEnd::function
-                                   ? ", or add \"untried\" to options.allow."
-                                   : ".";
-    summary.doubts.push_back(sentence + advice + accept);
+    summary.doubts.push_back(sentence + advice +
+                             (settings_.front_end == FrontEnd::command ? ", or see --allow untried." : "."));
   }
 
   const Plan& plan_;

@@ -20,16 +20,14 @@ class Runner {
  public:
   virtual ~Runner() = default;
 
-  // Whether a run takes place in the caller's process when there is one job, or takes over a process.
-  enum class Isolation : std::uint8_t { none, process_for_each_job, process_for_each_run };
+  // Whether a run takes place in the caller's process when there is one job.
+  enum class Isolation : std::uint8_t { none, process_for_each_job };
   virtual Isolation isolation() const = 0;
   virtual Outcome perform(const Job& job) = 0;
   // Returns further trials once all runs have ended. It is asked again until it has none.
   virtual std::vector<Trial> draw_trials(const std::vector<Outcome>& /*so_far*/) { return {}; }
   // It is called in a process that performs no more runs.
   virtual void release() {}
-  // It is called now and then in the search's own process.
-  virtual void poll() {}
 };
 
 // Adds the outcomes, the findings and the doubts to the state's summary. Returns false if it was

@@ -67,7 +67,7 @@ Fault fault_at(const Step& step, Place place, const Catalogue& catalogue) {
   for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
     const Occurrence& one = step.occurrences[nth - 1];
     if (one.is_spared) continue;
-    if (one.time_ns >= catalogue.work.front().begin_ns) at_work.push_back(nth);
+    if (one.time_ns >= catalogue.work.begin_ns) at_work.push_back(nth);
     last = nth;
   }
   return step.fault.at(at_work.empty() ? last

@@ -10,7 +10,7 @@
 
 namespace wt::harness::search {
 
-// What became of the test in real time.
+// A run is given up when the search ends. The other values are those of stored results.
 enum class TestEnd : std::uint8_t { none, passed, failed, timed_out, stopped_early, given_up };
 // Completes a sentence that begins with "The test".
 std::string test_words(TestEnd end);
@@ -44,7 +44,7 @@ struct Outcome {
   std::vector<std::string> proposals{};    // Each is a sentence that ends with a promise.
   json::array rules{};
   std::string steps{};  // what a test must do besides arming the rules
-  // These are the paths of the recording, of the whole timeline, and of the test's records.
+  // These are the paths of the recording and of the whole timeline, and in a stored result that of the input.
   std::string recording{};
   std::string log{};
   std::string input{};

@@ -207,10 +207,10 @@ class PathFinder {
 }  // namespace
 
 void follow_paths(const RunTimeline& timeline, std::size_t inputs, Catalogue& catalogue) {
-  const PathFinder finder(timeline, catalogue.work.at(0).begin_ns);
+  const PathFinder finder(timeline, catalogue.work.begin_ns);
   for (Step& step : catalogue.steps) {
     finder.describe(step);
-    finder.place(step, inputs, catalogue.work.at(0).end_ns);
+    finder.place(step, inputs, catalogue.work.end_ns);
   }
 }
 

@@ -48,14 +48,6 @@ void add_siblings(const Catalogue& catalogue, std::vector<Trial>& trials) {
   }
 }
 
-// Client ids may contain the host name, and in real time the number of a middle request may vary.
-std::uint64_t shard_key(const Trial& trial, bool is_repeatable) {
-  std::string key = is_repeatable ? trial.name() : std::to_string(trial.cluster);
-  for (const Fault& fault : trial.faults)
-    absl::StrAppend(&key, static_cast<int>(fault.kind), fault.site.api, fault.site.topic, fault.nth > 1);
-  return mix64(hash_text(key));
-}
-
 }  // namespace
 
 StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) {
@@ -65,7 +57,6 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   plan.shards_ = static_cast<std::uint64_t>(settings.shards);
   plan.only_number_ = settings.only_number;
   plan.is_chosen_ = !settings.only.empty();
-  plan.is_repeatable_ = catalogue.is_repeatable;
   for (const std::string& name : settings.only) {
     auto [trials, unknown] = find_trials(catalogue, name);
     if (trials.empty()) return not_found("This test has no fault '" + unknown + "'", catalogue, settings);
@@ -95,10 +86,6 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
              return matches;
            }) > 0;
   };
-  // A fault that has no class for this service may have had one in an earlier release.
-  for (const Step& step : catalogue.steps) {
-    if (step.occurrences.empty()) is_left_out({{step.fault}});
-  }
   // Several services can share one list, although a kind does not apply to all of them.
   for (const faults::KindRow& row : faults::kKinds)
     is_left_out({{faults::own_fault("a service: " + std::string(row.name))}});
@@ -134,7 +121,7 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   plan.size_ = plan.required_ =
       plan.classes_.size() + (plan.by_kind_.empty() ? 0 : settings.random_lists) + plan.outages_.size();
   if (settings.time_ns > 0 && settings.only.empty() && !plan.by_kind_.empty())
-    plan.size_ += plan.is_repeatable_ ? kMaxFurtherRuns * plan.shards_ : plan.others_.size();
+    plan.size_ += kMaxFurtherRuns * plan.shards_;
   const auto is_of_call = [](const Trial& trial) { return trial.has(faults::Subject::call); };
   const auto is_of_cluster = [](const Trial& trial) { return trial.has(faults::Subject::cluster); };
   if (settings.time_ns > 0 && std::ranges::all_of(plan.outages_, is_of_call))
@@ -158,7 +145,7 @@ bool Plan::has(std::size_t number) const {
   if (only_number_) return *only_number_ == number + 1;
   if (shards_ == 1) return true;
   const Trial* const fixed = fixed_trial(number);
-  return (fixed != nullptr ? shard_key(*fixed, is_repeatable_) : mix64(number)) % shards_ == shard_;
+  return mix64(fixed != nullptr ? hash_text(fixed->name()) : number) % shards_ == shard_;
 }
 
 Trial Plan::at(std::size_t number) const {
@@ -190,7 +177,6 @@ std::string Plan::describe_classes() const {
 Trial Plan::further(std::size_t number) const {
   constexpr std::size_t kSources = 3;
   const std::size_t index = number - required_;
-  if (!is_repeatable_) return others_[index];
   const std::size_t round = index / kSources;
   if (index % kSources == 2) return random_list(number, 2 + round % 3);
   const bool is_other = index % kSources == 1 && round < others_.size();

@@ -54,7 +54,6 @@ class Plan {
   std::uint64_t shard_ = 0;
   std::uint64_t shards_ = 1;
   std::optional<std::uint64_t> only_number_;
-  bool is_repeatable_ = false;
   bool is_replicated_ = false;
 };
 

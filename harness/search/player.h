@@ -73,7 +73,6 @@ struct Played {
   std::vector<Step> steps{};
   faults::Passes passes{};
   faults::Passes own_passes{};
-  std::set<std::string> user_points{};  // The other own points are those of wavetank::rdkafka.
   bool has_simulated_clients = false;
   // The occurrences at which the outage of a call would strike, by its name, if the run lists its steps.
   std::map<std::string, std::vector<std::uint64_t>> call_occurrences{};

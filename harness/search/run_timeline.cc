@@ -47,7 +47,6 @@ class TimelineMaker {
     if (history_.events) add_process_events();
     add_requests();
     add_cluster_events();
-    if (!history_.events) add_changes();
     // A rule kills a process at the instant of its request.
     std::ranges::stable_sort(events_, {}, [](const RunEvent& one) {
       return std::pair(one.time_ns, one.kind == RunEvent::Kind::end);
@@ -202,33 +201,6 @@ class TimelineMaker {
 
   // Only clients have a name in real time, so the shell of --service takes that of a client which it has
   // started.
-  void add_changes() {
-    constexpr std::array kWhat = {"is killed",
-                                  "is paused",
-                                  "is resumed",
-                                  "has exited",
-                                  "is started again",
-                                  "is spared",
-                                  "cannot be started again"};
-    for (const ProcessChange& change : history_.changes) {
-      const auto process = std::ranges::find_if(history_.processes, [pid = change.pid](const auto& one) {
-        return one.first == pid || (pid != 0 && one.second.declared_main == pid);
-      });
-      const bool follows_end = std::ranges::any_of(history_.changes, [&change](const ProcessChange& one) {
-        return one.time_ns <= change.time_ns &&
-               (one.kind == ProcessChange::Kind::killed || one.kind == ProcessChange::Kind::exited);
-      });
-      const bool joins = change.kind == ProcessChange::Kind::started && !follows_end;
-      events_.push_back(
-          {.kind = RunEvent::Kind::end,
-           .time_ns = change.time_ns,
-           .service = process == history_.processes.end() ? "the service"
-                                                          : oracle::process_name(process->second.arguments),
-           .is_of_service = true,
-           .text = joins ? "gets a second instance" : kWhat.at(static_cast<std::size_t>(change.kind))});
-    }
-  }
-
   const History& history_;
   const oracle::Roles& roles_;
   std::map<std::string, Records> by_topic_;

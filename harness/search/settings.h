@@ -16,7 +16,7 @@ namespace wt::harness::search {
 
 class KnownFindings;
 
-enum class FrontEnd : std::uint8_t { command, function, campaign };
+enum class FrontEnd : std::uint8_t { command, campaign };
 
 struct Settings {
   using Clock = std::chrono::steady_clock;
@@ -35,7 +35,6 @@ struct Settings {
   bool has_input_faults = false;
   bool lists_only = false;  // No fault is tried.
   std::uint64_t seed = 1;
-  std::string course;  // A Repeat line of version 0.5.0 has that of its run. See Outcome.
   std::int64_t shard = 0;
   std::int64_t shards = 1;
 
@@ -62,23 +61,19 @@ struct Settings {
   // A service may need this long to start, and to receive or write its first record.
   DurationNs start_patience_ns() const { return timeout_ns > 0 ? timeout_ns : 30 * kSecond_ns; }
 
-  // The front end's spelling of an option of the command: "--time", "options.time" or "Campaign::time".
+  // The front end's spelling of an option of the command: "--time" or "Campaign::time".
   std::string option(const std::string& name) const {
-    if (front_end == FrontEnd::command) return "--" + name;
-    return (front_end == FrontEnd::function ? "options." : "Campaign::") + name;
+    return (front_end == FrontEnd::command ? "--" : "Campaign::") + name;
   }
 };
 
 // Why a search cannot begin or go on.
 struct SearchError {
   enum class Reason : std::uint8_t {
-    usage,
     unknown_name,
     fails_without_faults,
-    never_connects,
     never_ends,
     no_service,
-    no_command,
     inconclusive,
     internal,
     interrupted,

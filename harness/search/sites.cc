@@ -104,12 +104,9 @@ struct Variant {
   void note_process(const ClientRequest& request, SiteUse& use) const {
     faults::Target& target = use.target;
     if (use.service.empty()) use.service = service_of(request);
-    const auto generations = roles.restartable.find(request.pid);
-    target.restartable = target.restartable && generations != roles.restartable.end();
-    if (target.restartable && (use.is_unused() || generations->second < target.generations))
-      target.generations = generations->second;
-    const auto activity = std::ranges::find(roles.activities, request.pid, &oracle::Activity::pid);
-    if (target.main_pid == 0 && activity != roles.activities.end()) target.main_pid = activity->main_pid;
+    target.restartable = target.restartable && roles.restartable.contains(request.pid);
+    if (target.main_pid == 0 && std::ranges::count(roles.activities, request.pid, &oracle::Activity::pid) > 0)
+      target.main_pid = request.pid;
   }
 
   // The work begins with the first record that the service receives or writes.
@@ -148,20 +145,12 @@ std::vector<Site> sites_of(const std::vector<Variant>& variants) {
   return sites;
 }
 
-// In virtual time every run repeats the first one up to its fault. In real time it may resemble any.
-std::optional<SiteUse> common_use(const Site& site, const std::vector<Variant>& variants,
-                                  bool is_repeatable) {
-  std::optional<SiteUse> use = variants.front().use_of(site);
+// Every run repeats the first one up to its fault. Returns nothing if the test sends the request in any run.
+std::optional<SiteUse> common_use(const Site& site, const std::vector<Variant>& variants) {
   for (const Variant& variant : std::span(variants).subspan(1)) {
-    const std::optional<SiteUse> other = variant.use_of(site);
-    if (!use || !other) return std::nullopt;
-    if (is_repeatable) continue;
-    use->requests.resize(std::min(use->requests.size(), other->requests.size()));
-    use->deliveries.resize(std::min(use->deliveries.size(), other->deliveries.size()));
-    use->target.restartable =
-        use->target.restartable && (other->requests.empty() || other->target.restartable);
+    if (!variant.use_of(site)) return std::nullopt;
   }
-  return use;
+  return variants.front().use_of(site);
 }
 
 // Returns why the site cannot have the fault, or nothing.
@@ -181,7 +170,6 @@ std::string obstacle_to(Kind kind, const SiteUse& use, const Baseline& baseline)
   const auto topic = history.replication.find(use.site.topic);
   if (faults::row_of(kind).subject == Subject::replicas && topic == history.replication.end())
     return "the log is not replicated";
-  if (faults::row_of(kind).has(faults::waits) && history.frozen_clock) return "the clock is frozen";
   if ((kind == Kind::lagging_followers || kind == Kind::unclean_election) && topic->second.replicas == 1)
     return use.site.topic + " has only one replica";
   return "";
@@ -196,41 +184,28 @@ std::string reason_for_no_class(Kind kind, const SiteUse& use, const Baseline& b
     return one.is_exclusive && one.pid == use.target.main_pid;
   };
   // The successor would be turned away at every start.
-  if (kind == Kind::zombie && baseline.time == oracle::TimeKind::simulated &&
-      std::ranges::any_of(baseline.first().requests, is_exclusive))
+  if (kind == Kind::zombie && std::ranges::any_of(baseline.first().requests, is_exclusive))
     return "no other instance would get its work";
   const auto input = baseline.inputs.find(topic);
   const bool is_in_group = input != baseline.inputs.end() && input->second.is_read_in_group;
   return kind == Kind::rebalance && !is_in_group ? "the service is in no group" : "";
 }
 
-// The oracle tells a library's retry from a new send by the record's timestamp. In real time, a refusal can
-// come back within the millisecond of that timestamp, so it waits for the next one. The cluster's clock is
-// rounded down to milliseconds, which makes 2 the shortest delay that lasts a whole one.
-std::int64_t refusal_delay_ms(const faults::RequestRow& request, const Baseline& baseline) {
-  const bool is_wall_clock = baseline.time == oracle::TimeKind::real && !baseline.first().frozen_clock;
-  return is_wall_clock && !request.is_pulsar ? 2 : 0;
-}
-
 void add_steps_at(SiteUse use, const std::string& suffix, const Baseline& baseline, Catalogue& catalogue) {
   const faults::RequestRow& request = *faults::find_request(use.site.api);
   if (const auto input = baseline.inputs.find(use.site.topic); input != baseline.inputs.end())
     use.target.group = input->second.group;
-  if (catalogue.is_repeatable) use.target.service = use.service;
+  use.target.service = use.service;
   use.target.wait_ns =
       baseline.reaction_ns > 0 ? std::min(baseline.reaction_ns / 2, kSecond_ns) : 50 * kMillisecond_ns;
   for (std::size_t index = 0; index < faults::kKinds.size(); ++index) {
     const auto kind = static_cast<Kind>(index);
-    if (!request.kinds.has(kind) && !(request.virtual_kinds.has(kind) && catalogue.is_repeatable) &&
-        !(request.can_have_outage(kind) && catalogue.has_outage_stage))
-      continue;
+    if (!request.kinds.has(kind) && !(request.can_have_outage(kind) && catalogue.has_outage_stage)) continue;
     std::string obstacle = obstacle_to(kind, use, baseline);
     if (obstacle.empty()) {
-      Step step{faults::request_fault(kind, use.site), {}, {}, catalogue.work.size() - 1};
+      Step step{faults::request_fault(kind, use.site)};
       step.fault.stem += suffix;
       step.fault.target = use.target;
-      if (kind == Kind::retriable && baseline.first().frozen_clock) step.fault.delay_ms = 0;
-      if (kind == Kind::refused) step.fault.delay_ms = refusal_delay_ms(request, baseline);
       if (kind == Kind::refused && use.is_pulsar_cpp) step.fault.error = faults::kPulsarCppRefusal;
       obstacle = reason_for_no_class(kind, use, baseline);
       if (obstacle.empty())
@@ -241,40 +216,30 @@ void add_steps_at(SiteUse use, const std::string& suffix, const Baseline& baseli
   }
 }
 
-void add_steps_of(const std::vector<SiteUse>& uses, const std::string& where, const Baseline& baseline,
-                  Catalogue& catalogue) {
+void add_steps_of(const std::vector<SiteUse>& uses, const Baseline& baseline, Catalogue& catalogue) {
   for (const SiteUse& use : uses) {
     const bool is_ambiguous = std::ranges::count(uses, faults::site_name(use.site), [](const SiteUse& other) {
                                 return faults::site_name(other.site);
                               }) > 1;
     const std::string suffix = is_ambiguous ? " as " + use.site.group + use.site.transactional_id : "";
-    add_steps_at(use, suffix + where, baseline, catalogue);
+    add_steps_at(use, suffix, baseline, catalogue);
   }
-}
-
-std::string default_obstacle(Kind kind, bool is_repeatable) {
-  const Subject subject = faults::row_of(kind).subject;
-  if (!is_repeatable && (subject == Subject::process || kind == Kind::late || kind == Kind::timeout))
-    return "only virtual time has them";
-  return std::string(faults::row_of(kind).why_absent);
 }
 
 }  // namespace
 
-void add_request_steps(const Baseline& baseline, const Settings& settings, const std::string& where,
-                       SearchState& state) {
-  constexpr std::size_t kMaxCommand_bytes = 120;
+void add_request_steps(const Baseline& baseline, const Settings& settings, SearchState& state) {
   std::vector<Variant> variants;
   for (const oracle::Observation& variant : baseline.runs->variants)
     variants.emplace_back(variant.history, settings);
   Catalogue& catalogue = state.catalogue;
   std::vector<std::string>& limits = state.summary.limits;
-  catalogue.work.push_back(variants.front().work());
+  catalogue.work = variants.front().work();
   std::vector<SiteUse> uses;
   for (const Site& site : sites_of(variants)) {
-    std::optional<SiteUse> use = common_use(site, variants, catalogue.is_repeatable);
+    std::optional<SiteUse> use = common_use(site, variants);
     if (!use && faults::changes_state(site.api))
-      limits.push_back("No fault is aimed at " + faults::site_name(site) + where +
+      limits.push_back("No fault is aimed at " + faults::site_name(site) +
                        ", because the test sends the same request. Give the test its own client id.");
     if (use && !use->requests.empty()) uses.push_back(*std::move(use));
   }
@@ -284,12 +249,7 @@ void add_request_steps(const Baseline& baseline, const Settings& settings, const
   if (const auto shared = std::ranges::find_if(uses, is_shared); shared != uses.end())
     limits.push_back("Another service also sends " + faults::site_name(shared->site) +
                      ", so an outage or an eviction can hit it too. Give each service its own client id.");
-  add_steps_of(uses, where, baseline, catalogue);
-  // Otherwise a wrong guess shows as a failed restart.
-  if (!settings.lists_only && settings.front_end == FrontEnd::command) return;
-  for (const std::string& command : baseline.roles.guessed_commands)
-    limits.push_back("The command for a restart is a guess from /proc: " +
-                     shortened(command, kMaxCommand_bytes) + ". See " + settings.option("service") + ".");
+  add_steps_of(uses, baseline, catalogue);
 }
 
 Catalogue requests_of_run(const History& run, const Baseline& baseline, const Settings& settings) {
@@ -298,10 +258,10 @@ Catalogue requests_of_run(const History& run, const Baseline& baseline, const Se
     variants.emplace_back(variant.history, settings);
   std::vector<SiteUse> uses;
   for (const Site& site : sites_of(variants)) {
-    if (std::optional<SiteUse> use = common_use(site, variants, true)) uses.push_back(*std::move(use));
+    if (std::optional<SiteUse> use = common_use(site, variants)) uses.push_back(*std::move(use));
   }
-  Catalogue catalogue{.work = {variants.front().work()}, .has_outage_stage = true, .is_repeatable = true};
-  add_steps_of(uses, "", baseline, catalogue);
+  Catalogue catalogue{.work = variants.front().work(), .has_outage_stage = true};
+  add_steps_of(uses, baseline, catalogue);
   return catalogue;
 }
 
@@ -320,7 +280,7 @@ void describe_gaps(const Settings& settings, SearchState& state) {
         (faults::row_of(kind).subject == Subject::input && !settings.has_input_faults))
       continue;
     const auto known = catalogue.obstacles.find(kind);
-    by_reason[known == catalogue.obstacles.end() ? default_obstacle(kind, catalogue.is_repeatable)
+    by_reason[known == catalogue.obstacles.end() ? std::string(faults::row_of(kind).why_absent)
                                                  : known->second]
         .emplace_back(faults::row_of(kind).name);
   }
@@ -335,7 +295,7 @@ void describe_gaps(const Settings& settings, SearchState& state) {
                              ": left out by --aim.");
   }
   if (!settings.has_input_faults) {
-    const bool can_ask = settings.front_end == FrontEnd::command && catalogue.is_repeatable;
+    const bool can_ask = settings.front_end == FrontEnd::command;
     summary.unseen.push_back(
         absl::StrCat("No fault has repeated or damaged an input record, or added a partition.",
                      can_ask ? " See --input-faults." : ""));

@@ -5,12 +5,10 @@
 
 namespace wt::harness::search {
 
-// Adds the steps of one more cluster to the state's catalogue, and what limits them to its summary.
-// `where` is empty, or tells the cluster from others in the names.
-void add_request_steps(const Baseline& baseline, const Settings& settings, const std::string& where,
-                       SearchState& state);
+// Adds the steps to the state's catalogue, and what limits them to its summary.
+void add_request_steps(const Baseline& baseline, const Settings& settings, SearchState& state);
 
-// Returns the faults at the requests of a further run in virtual time, with their occurrences in that run.
+// Returns the faults at the requests of a further run, with their occurrences in that run.
 Catalogue requests_of_run(const History& run, const Baseline& baseline, const Settings& settings);
 
 // Says in the summary which kinds of fault the complete catalogue lacks, and what no fault can show.

@@ -14,7 +14,7 @@ struct Summary {
   std::int64_t shard = 0;
   std::int64_t shards = 1;
   std::int64_t planned = 0;  // More than the outcomes means that the search was cut short.
-  bool virtual_time = false;
+  bool virtual_time = true;  // Only a stored result can be of runs in real time.
   // These are known after the runs without faults.
   std::vector<std::string> roles;
   std::vector<std::string> aimed;  // the services of --aim, sorted
@@ -56,7 +56,7 @@ enum class Conclusion : std::uint8_t {
   internal_error,
 };
 
-// The one result of the command, of wavetank::explore and of a campaign.
+// The one result of the command and of a campaign.
 Conclusion conclusion_of(const Summary& summary);
 inline bool is_open(Conclusion conclusion) {
   return conclusion == Conclusion::inconclusive || conclusion == Conclusion::out_of_time;

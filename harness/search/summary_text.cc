@@ -39,9 +39,7 @@ std::string only_option(const Outcome& outcome, const Summary& summary) {
   if (summary.is_of_tests() && outcome.fault.empty()) return summary.repeat_head + summary.repeat_tail;
   if (summary.is_of_tests())
     return summary.repeat_head + " --only " + shell_quoted(outcome.fault) + summary.repeat_tail;
-  if (summary.language == "cpp" && !summary.virtual_time)
-    return "options.only = {" + string_literal(outcome.fault) + "}";
-  const bool has_seed = summary.virtual_time && outcome.seed != 0;
+  const bool has_seed = outcome.seed != 0;
   return "--only " + shell_quoted(outcome.fault) +
          (has_seed ? " --seed " + std::to_string(outcome.seed) : "");
 }
@@ -75,7 +73,7 @@ std::string further_evidence(const Finding& finding, std::size_t room) {
   const Outcome& example = finding.example;
   std::vector<std::string> lines = changed_writes(example);
   std::ranges::copy(example.differences, back_inserter(lines));
-  // Only the timeline of a run in virtual time has the output.
+  // Only the timeline of a run with a course has the output.
   for (const std::string& line :
        example.course.empty() || example.timeline.empty() ? example.output : std::vector<std::string>())
     lines.push_back("| " + line);
@@ -113,11 +111,7 @@ std::string acceptance_of(const Verdict& verdict, const Summary& summary) {
     return "add to Campaign::promises: " +
            oracle::Promise{.topic = verdict.topic.empty() ? "*" : verdict.topic, .allow = {verdict.kind}}
                .text();
-  const std::string entry =
-      oracle::verdict_name(verdict.kind) + (verdict.topic.empty() ? "" : ":" + verdict.topic);
-  return summary.language == "cpp" && !summary.virtual_time
-             ? "add " + string_literal(entry) + " to options.allow"
-             : "--allow " + entry;
+  return "--allow " + oracle::verdict_name(verdict.kind) + (verdict.topic.empty() ? "" : ":" + verdict.topic);
 }
 
 // A further run that has shown nothing leaves no class untried, so only the last line counts it.
@@ -325,9 +319,8 @@ std::vector<std::string> changed_writes(const Outcome& outcome) {
   return lines;
 }
 
-// A test framework may end a search in real time before its report, so only there does a sighting say more.
 std::string sighting_text(const Outcome& outcome, const Summary& summary) {
-  if (summary.virtual_time && oracle::is_failure(outcome.verdict.kind))
+  if (oracle::is_failure(outcome.verdict.kind))
     return labelled("seen",
                     oracle::verdict_name(outcome.verdict.kind) + ", by " + shell_quoted(outcome.fault));
   return labelled("seen", oracle::verdict_name(outcome.verdict.kind) + ": " + outcome.verdict.sentence) +
@@ -370,7 +363,7 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
   for (const std::string& line : example.timeline) text += indented(line);
   const std::size_t used =
       line_count(headline(oracle::verdict_name(example.verdict.kind), example.verdict) + text);
-  // A run in real time has no course, and no log in which to find the rest.
+  // A result without a course has no log in which to find the rest.
   text += further_evidence(
       finding, example.course.empty() ? SIZE_MAX : kMostFindingLines - std::min(used, kMostFindingLines));
   for (const std::string& proposal : example.proposals) text += indented(proposal);
@@ -389,8 +382,7 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
     return labelled("client", name + ": A defect of the client library is the cause. " + verdict.sentence) +
            indented("This is a documented defect: " + verdict.known_defect + ".") + repeat;
   }
-  std::string text = (summary.virtual_time ? headline(label, verdict) : labelled(label, verdict.sentence)) +
-                     finding_evidence(finding, summary);
+  std::string text = headline(label, verdict) + finding_evidence(finding, summary);
   const std::optional<VerdictKind> note = oracle::verdict_from_name(verdict.cause);
   // A test that fails after a redelivery may have seen a double effect, which no topic shows.
   if (verdict.kind == VerdictKind::test_fails &&
@@ -447,7 +439,7 @@ std::string results_text(const Summary& summary) {
   }
   text += doubts_text(summary);
   for (const std::string& path : summary.unwritten) text += "Cannot write '" + printable(path) + "'.\n";
-  if (summary.virtual_time) text.insert(0, "\n" + conclusion_line(summary));
+  text.insert(0, "\n" + conclusion_line(summary));
   return text + (is_folded ? "" : "\n" + classes_text(summary)) + last_line(summary);
 }
 
@@ -470,7 +462,7 @@ std::string junit_text(const Summary& summary) {
       ++errors;
       cases += "<error message=\"" + message + "\"/>";
     } else if (!oracle::is_survival(verdict.kind) ||
-               (outcome.test != TestEnd::passed && !summary.virtual_time)) {
+               (outcome.test != TestEnd::none && outcome.test != TestEnd::passed)) {
       ++skipped;
       cases += "<skipped message=\"" + message + "\"/>";
     }

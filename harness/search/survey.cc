@@ -43,8 +43,7 @@ std::optional<Survey> play_survey(Player& player, const Script& script, const Se
   if (script.trial.has(faults::kKills)) count_starts_as_work(*played.history);
   Catalogue catalogue = requests_of_run(*played.history, baseline, settings);
   const oracle::TestResult test{.failed = played.test && played.test->failed()};
-  Survey survey{{*std::move(played.history), test, played.check, oracle::Ending::settled},
-                std::move(catalogue)};
+  Survey survey{{*std::move(played.history), test, played.check}, std::move(catalogue)};
   if (!script.lists_steps) return survey;
   survey.has_usual_result = oracle::judge(baseline, survey.run, {}).verdict.kind == VerdictKind::passed;
   std::ranges::move(played.steps, back_inserter(survey.catalogue.steps));

@@ -10,14 +10,6 @@ namespace {
 // So many different faults of a finding are repeated before it counts as unconfirmed.
 constexpr std::size_t kMostAttempts = 3;
 
-// An anomaly on the wire is evidence by itself. A timeout may be the fault of a busy machine.
-bool is_confirmed_in_real_time(const Finding& finding, std::int64_t repeats) {
-  if (oracle::is_proved(finding.example.verdict)) return true;
-  if (finding.example.test == TestEnd::given_up && finding.recurrences == 0) return false;
-  if (finding.example.verdict.kind < VerdictKind::stuck) return repeats == 0 || finding.recurrences > 0;
-  return repeats == 0 || 2 * finding.recurrences > repeats;
-}
-
 // The other faults of such a list have changed only the circumstance.
 bool fails_alike_alone(const Finding& finding, const Trial& trial, const Outcome& outcome) {
   return trial.faults.size() > 1 && oracle::have_same_cause(finding.example.verdict, outcome.verdict) &&
@@ -60,8 +52,7 @@ void replace_example(Finding& finding, Outcome& outcome) {
 
 }  // namespace
 
-Sweep::Sweep(const Plan& plan, std::int64_t repeats, bool is_repeatable)
-    : plan_(plan), repeats_(repeats), is_repeatable_(is_repeatable) {
+Sweep::Sweep(const Plan& plan, std::int64_t repeats) : plan_(plan), repeats_(repeats) {
   for (std::size_t number = 0; number < plan.required(); ++number) {
     if (plan.has(number)) untried_.insert(untried_.end(), number);
   }
@@ -72,13 +63,12 @@ std::optional<Job> Sweep::next() {
   if (!queued_.empty()) {
     Job job = std::move(queued_.front());
     queued_.pop_front();
-    job.patient = job.patient || job.is_thorough || deadline_ == Deadline::present;
     return job;
   }
   for (; !stopped_ && next_ < plan_.size(); ++next_) {
     const std::size_t number = plan_.number_at(next_);
     if (!plan_.has(number)) continue;
-    Job job{.trial = plan_.at(number), .number = number, .patient = deadline_ == Deadline::present};
+    Job job{.trial = plan_.at(number), .number = number};
     // A service that exits at the first fault leaves nothing to deploy, which the pair with SIGTERM shows.
     const std::string stop = plan_.is_chosen() ? "" : name_with_sigterm(job.trial);
     if (running_.contains(stop)) return std::nullopt;
@@ -119,21 +109,15 @@ bool Sweep::finish(const Job& job, Outcome outcome) {
   outcome.is_required = job.number < plan_.required();
   const VerdictKind kind = outcome.verdict.kind;
   const bool fails = oracle::is_failure(kind);
-  bool is_news = false;
   if (outcome.test == TestEnd::given_up && (job.purpose != Job::Purpose::trial || !fails)) {
     // It has shown nothing, so its trial stays untried. Without the thorough repeat, the others show nothing.
-    if (job.is_thorough && is_repeatable_) {
+    if (job.is_thorough) {
       confirmations_[job.finding].is_cut_short = true;
       findings_[job.finding].repeats = findings_[job.finding].recurrences = 0;
     }
   } else if (job.purpose == Job::Purpose::trial) {
-    if (untried_.erase(job.number) == 0 && job.patient) {
-      std::erase_if(outcomes_, [&outcome](const Outcome& earlier) {
-        return earlier.fault == outcome.fault && earlier.verdict.kind == VerdictKind::timed_out;
-      });
-    }
-    follow_timeouts(job, outcome);
-    is_news =
+    untried_.erase(job.number);
+    const bool is_news =
         fails ? add_failure(job, outcome)
               : kind == VerdictKind::not_restarted && std::ranges::none_of(outcomes_, [](const Outcome& one) {
                   return one.verdict.kind == VerdictKind::not_restarted;
@@ -143,39 +127,11 @@ bool Sweep::finish(const Job& job, Outcome outcome) {
     outcomes_.push_back(std::move(outcome));
     return is_news;
   } else {
-    const bool is_known = std::ranges::any_of(
-        findings_, [&outcome](const Finding& one) { return have_same_cause(one.example, outcome); });
     --confirmations_[job.finding].unfinished;
     job.purpose == Job::Purpose::shrink ? take_shrinking(job, outcome) : take_repeat(job, outcome);
-    // In real time, one bug may show in several ways, of which only one recurs.
-    is_news = !is_repeatable_ && fails && !is_known && add_failure(job, outcome);
   }
   remove_files(outcome);
-  return is_news;
-}
-
-void Sweep::abandon() {
-  for (std::size_t index = 0; index < findings_.size(); ++index) {
-    Finding& finding = findings_[index];
-    if (confirmations_[index].unfinished > 0 && !is_repeatable_)
-      finding.confirmed = is_confirmed_in_real_time(finding, finding.repeats);
-  }
-}
-
-void Sweep::follow_timeouts(const Job& job, const Outcome& outcome) {
-  const bool timed_out = outcome.verdict.kind == VerdictKind::timed_out && !is_repeatable_;
-  Job patient = job;
-  patient.patient = true;
-  if (job.patient && deadline_ == Deadline::probing) {
-    deadline_ = timed_out ? Deadline::absent : Deadline::present;
-  } else if (timed_out && !job.patient && deadline_ == Deadline::unknown && repeats_ > 0) {
-    deadline_ = Deadline::probing;
-    queued_.push_back(std::move(patient));
-  } else if (timed_out && !job.patient) {
-    timed_out_.push_back(std::move(patient));
-  }
-  if (deadline_ == Deadline::present)
-    std::ranges::move(std::exchange(timed_out_, {}), back_inserter(queued_));
+  return false;
 }
 
 bool Sweep::add_failure(const Job& job, Outcome& outcome) {
@@ -210,8 +166,8 @@ void Sweep::confirm_next(std::size_t index) {
   replace_example(finding, outcome);
   confirmation.candidates.pop_front();
   finding.repeats = finding.recurrences = 0;
-  finding.confirmed = is_repeatable_ ? repeats_ == 0 : is_confirmed_in_real_time(finding, repeats_);
-  if (is_repeatable_) std::ranges::move(simpler_trials(finding.trial), back_inserter(confirmation.simpler));
+  finding.confirmed = repeats_ == 0;
+  std::ranges::move(simpler_trials(finding.trial), back_inserter(confirmation.simpler));
   queue_runs(index);
 }
 
@@ -240,26 +196,19 @@ void Sweep::take_shrinking(const Job& job, Outcome& outcome) {
   queue_runs(job.finding);
 }
 
-void Sweep::take_repeat(const Job& job, Outcome& outcome) {
+void Sweep::take_repeat(const Job& job, const Outcome& outcome) {
   Finding& finding = findings_[job.finding];
   if (confirmations_[job.finding].is_cut_short) return;
   // Where addresses are random, new snapshots give the threads other turns, and the same bug may damage
   // another record.
-  const bool recurs = is_repeatable_ ? outcome.verdict.kind == finding.example.verdict.kind &&
-                                           outcome.verdict.cause == finding.example.verdict.cause
-                                     : have_same_cause(outcome, finding.example);
+  const bool recurs = outcome.verdict.kind == finding.example.verdict.kind &&
+                      outcome.verdict.cause == finding.example.verdict.cause;
   ++finding.repeats;
   if (recurs) ++finding.recurrences;
-  if (is_repeatable_) {
-    finding.confirmed = finding.confirmed || (recurs && job.is_thorough);
-    if (!recurs && job.is_thorough)
-      finding.example.differences.push_back("From a new start, " +
-                                            oracle::verdict_name(outcome.verdict.kind) + ": " +
-                                            outcome.verdict.sentence);
-  } else {
-    if (recurs && job.is_thorough) replace_example(finding, outcome);
-    finding.confirmed = is_confirmed_in_real_time(finding, repeats_);
-  }
+  finding.confirmed = finding.confirmed || (recurs && job.is_thorough);
+  if (!recurs && job.is_thorough)
+    finding.example.differences.push_back("From a new start, " + oracle::verdict_name(outcome.verdict.kind) +
+                                          ": " + outcome.verdict.sentence);
   confirm_next(job.finding);
 }
 

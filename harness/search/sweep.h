@@ -35,19 +35,15 @@ struct Job {
   std::size_t number = 0;  // in the plan
   Purpose purpose = Purpose::trial;
   std::size_t finding = 0;  // that it shrinks or repeats
-  // The first repeat of a finding takes no shortcut: it starts the services anew, and its test runs to the
-  // end.
+  // The first repeat of a finding takes no shortcut: it starts the services anew.
   bool is_thorough = false;
-  // The test gets time to reach a deadline of its own, even when the service is idle and has done all its
-  // work.
-  bool patient = false;
   std::size_t run = 0;  // This number and the next are its own, for WAVETANK_RUN.
 };
 
 class Sweep {
  public:
-  // The failures of runs that repeat exactly are shrunk, and count only if they recur from a new start.
-  Sweep(const Plan& plan, std::int64_t repeats, bool is_repeatable);
+  // Failures are shrunk, and count only if they recur from a new start.
+  Sweep(const Plan& plan, std::int64_t repeats);
 
   // The runs for a finding come first, so it is reported early. Returns nothing when no run can start now.
   std::optional<Job> next();
@@ -58,8 +54,6 @@ class Sweep {
   bool add_trials(const std::vector<Trial>& trials);
   // Only the runs for findings are started from now on.
   void stop_trying() noexcept { stopped_ = true; }
-  // No run will finish any more. A failure counts unless its repeats so far speak against it.
-  void abandon();
 
   const std::vector<Outcome>& outcomes() const noexcept { return outcomes_; }  // of the planned runs
   const std::vector<Finding>& findings() const noexcept { return findings_; }
@@ -77,23 +71,17 @@ class Sweep {
     std::set<std::pair<Kind, Kind>> kinds;
   };
   bool add_failure(const Job& job, Outcome& outcome);
-  void follow_timeouts(const Job& job, const Outcome& outcome);
   void take_shrinking(const Job& job, Outcome& outcome);
-  void take_repeat(const Job& job, Outcome& outcome);
+  void take_repeat(const Job& job, const Outcome& outcome);
   void confirm_next(std::size_t index);
   void queue_runs(std::size_t index);
 
   const Plan& plan_;
   const std::int64_t repeats_;
-  const bool is_repeatable_;
   std::size_t next_ = 0;
   std::size_t required_ = 0;
   std::set<std::size_t> untried_;
   bool stopped_ = false;
-  // After a timeout, one patient run shows whether the test hangs or only has a long deadline.
-  enum class Deadline : std::uint8_t { unknown, probing, absent, present };
-  Deadline deadline_ = Deadline::unknown;
-  std::vector<Job> timed_out_;  // These run again if the test has a deadline.
   std::deque<Job> queued_;
   std::deque<Trial> added_;
   std::vector<Outcome> outcomes_;

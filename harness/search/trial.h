@@ -20,7 +20,6 @@ inline constexpr std::string_view kOutageStagePattern = "outages";
 
 struct Trial {
   std::vector<Fault> faults{};
-  std::size_t cluster = 0;  // among the clusters of the run that clients use
   std::uint64_t seed = 0;
   bool has_flowing_input = false;  // The loaded records arrive one by one while the services work.
   // The stage comes after all other classes, and a time limit may cut it short without making the result

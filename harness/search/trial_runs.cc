@@ -162,8 +162,7 @@ VirtualRunner::JudgedRun VirtualRunner::weigh(JudgedRun held, JudgedRun whole) {
   if (!may_show_harm(held.outcome)) {
     if (verdict.symptom == Symptom::recovery_unseen && held.outcome.verdict.kind == VerdictKind::diverted)
       return held;
-    const bool agree = oracle::have_same_cause(held.outcome.verdict, verdict) && !whole.script.is_patient &&
-                       settings_.course.empty();
+    const bool agree = oracle::have_same_cause(held.outcome.verdict, verdict) && !whole.script.is_patient;
     const bool says_more =
         held.outcome.has_handover_copies || held.outcome.verdict.kind == VerdictKind::allowed;
     return agree || (says_more && !may_show_harm(whole.outcome)) ? held : whole;

@@ -63,9 +63,9 @@ std::map<int, std::string> unobserved_services(const Baseline& baseline) {
   std::set<int> writers;
   for (const oracle::Activity& activity : baseline.roles.activities) {
     if (activity.writes) {
-      writers.insert(activity.main_pid);
+      writers.insert(activity.pid);
     } else if (activity.service) {
-      readers[activity.main_pid] = activity.process;
+      readers[activity.pid] = activity.process;
     }
   }
   for (const int writer : writers) {
@@ -105,7 +105,7 @@ void describe_spared_steps(const History& history, const process::Remarks& remar
 }
 
 oracle::Observation observation_of(Played& played) {
-  return {*std::move(played.history), {}, std::move(played.check), oracle::Ending::settled};
+  return {*std::move(played.history), {}, std::move(played.check)};
 }
 
 std::size_t received_records(const History& history) {
@@ -116,8 +116,7 @@ std::size_t received_records(const History& history) {
 
 void add_steps(const Baseline& baseline, std::vector<Step> of_processes, const Settings& settings,
                SearchState& state) {
-  state.catalogue.is_repeatable = state.summary.virtual_time = true;
-  add_request_steps(baseline, settings, "", state);
+  add_request_steps(baseline, settings, state);
   std::ranges::move(of_processes, back_inserter(state.catalogue.steps));
   follow_paths(timeline_of_run(baseline.first(), baseline.roles), count_inputs(baseline), state.catalogue);
   describe_gaps(settings, state);
@@ -223,8 +222,7 @@ class BaselineMaker {
     baseline.test = first.test;
     learn_signs(signs.value_or(std::set<Sign>()), baseline.recovery);
     if (settings_.is_interrupted()) return SearchError{SearchError::Reason::interrupted, "Interrupted."};
-    baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
-                                   oracle::TimeKind::simulated));
+    baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides));
     baseline.usual_output = std::move(first.output);
     baseline.state.usual_recording = std::move(first.recording);
     const std::optional<SearchError> error = describe(baseline, first);
@@ -254,7 +252,7 @@ class BaselineMaker {
     }
     if (!is_thorough) baseline.plain_variants = runs.variants;
     if (is_thorough) {
-      baseline.learn(oracle::measure({runs.variants}, {}, settings_.overrides, oracle::TimeKind::simulated));
+      baseline.learn(oracle::measure({runs.variants}, {}, settings_.overrides));
       for (const Script::Schedule schedule : schedules_for(baseline))
         add_schedule(play(baseline, ++runs_, 0, schedule), baseline, runs);
     }
@@ -265,8 +263,7 @@ class BaselineMaker {
       runs.idle = observation_of(idle_run);
     }
     baseline.test = std::move(test);
-    baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
-                                   oracle::TimeKind::simulated));
+    baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides));
     // A topic that these runs cannot compare would let any result pass.
     return std::ranges::includes(whole.uncompared, baseline.uncompared) &&
            baseline.check.has_value() == whole.check.has_value();
@@ -279,8 +276,7 @@ class BaselineMaker {
   process::Pace idle_pace() const { return process::RunLength::idle_pace(settings_.start_patience_ns()); }
 
   Baseline measure_alone(const Played& played) const {
-    return oracle::measure({{{*played.history}}}, settings_.promises, settings_.overrides,
-                           oracle::TimeKind::simulated);
+    return oracle::measure({{{*played.history}}}, settings_.promises, settings_.overrides);
   }
 
   // Replaces the idle run if its input must come later.
@@ -347,9 +343,7 @@ class BaselineMaker {
 
   std::optional<SearchError> describe(VirtualBaseline& baseline, Played& first) {
     Summary& summary = baseline.state.summary;
-    if (std::optional<SearchError> error =
-            introduce({static_cast<const Baseline*>(&baseline), 1}, settings_, summary))
-      return error;
+    if (std::optional<SearchError> error = introduce(baseline, settings_, summary)) return error;
     std::ranges::copy(first.remarks.warnings, back_inserter(summary.warnings));
     for (const std::string& note : first.remarks.notes) {
       if (settings_.front_end == FrontEnd::command) summary.roles.push_back("runtime   " + note);
@@ -370,7 +364,7 @@ class BaselineMaker {
     add_input_steps(baseline, player_.has_input_file(), settings_, baseline.state.catalogue);
     add_steps(baseline, std::move(first.steps), settings_, baseline.state);
     if (baseline.test) {
-      TimeNs& begin_ns = baseline.state.catalogue.work.front().begin_ns;
+      TimeNs& begin_ns = baseline.state.catalogue.work.begin_ns;
       begin_ns = std::min(begin_ns, baseline.test->began_ns);
       summary.roles.push_back("test      It runs in every run, and makes " +
                               counted(std::ssize(baseline.test->calls), "call") + " to the services.");
@@ -434,11 +428,9 @@ SearchState list_function_faults(Player& player, const Settings& settings, Playe
     oracle::BaselineRuns runs{{observation_of(baseline_run)}};
     if (Played other = player.play(script); other.failure.empty() && other.history)
       runs.variants.push_back(observation_of(other));
-    add_steps(oracle::measure(std::move(runs), {}, {}, oracle::TimeKind::simulated), baseline_run.steps,
-              settings, state);
+    add_steps(oracle::measure(std::move(runs)), baseline_run.steps, settings, state);
   }
   Catalogue& catalogue = state.catalogue;
-  catalogue.is_repeatable = state.summary.virtual_time = true;
   for (const Step& step : passes > 2 ? baseline_run.steps : std::vector<Step>()) {
     for (const std::uint64_t nth : faults::spread(step.occurrences.size(), passes * kProcessPassFactor)) {
       if (!step.occurrences[nth - 1].is_alias) catalogue.listed.push_back(step.fault.at(nth));
@@ -454,8 +446,8 @@ SearchState list_function_faults(Player& player, const Settings& settings, Playe
     // Nobody releases what is held, and the program may wait for it. A delay does the same for a while.
     if (fault.action != "hold") catalogue.listed.push_back(std::move(fault));
   }
-  for (const std::string& point : baseline_run.user_points) {
-    const std::string limit = list_every_pass(point, baseline_run.own_passes.at(point), catalogue);
+  for (const auto& [point, count] : baseline_run.own_passes) {
+    const std::string limit = list_every_pass(point, count, catalogue);
     if (!limit.empty()) state.summary.limits.push_back(limit);
   }
   return state;

@@ -28,7 +28,6 @@ oracle::Abort::Kind abort_kind_of(const std::string& check) {
 oracle::Observation observe(const Played& played, const Settings& settings) {
   oracle::Observation run{.history = played.history.value_or(History()),
                           .check = played.check,
-                          .ending = oracle::Ending::settled,
                           .has_history = played.history.has_value(),
                           .unhandled = played.unhandled};
   if (played.remarks.cut != process::Cut::none) {
@@ -197,8 +196,7 @@ const oracle::Observation* VirtualRunner::run_without(const VirtualBaseline& bas
   if (!played.failure.empty() || !played.history) return nullptr;
   oracle::generalize_topics(baseline, *played.history);
   if (runs_without_.size() == kMostKept) runs_without_.clear();
-  return &(runs_without_[control.without] = {
-               *std::move(played.history), {}, played.check, oracle::Ending::settled});
+  return &(runs_without_[control.without] = {*std::move(played.history), {}, played.check});
 }
 
 }  // namespace wt::harness::search

@@ -82,7 +82,7 @@ bool has_cargo_runner(const Words& command) {
     folders.push_back((above /= name) / ".cargo");
   for (const std::string& folder : folders) {
     for (const char* name : {"/config", "/config.toml"})
-      texts.push_back(skip::read_to_end(skip::open_to_read(folder + name)));
+      texts.push_back(read_to_end(open_to_read(folder + name)));
   }
   return std::ranges::any_of(texts,
                              [](const std::string& text) { return RE2::PartialMatch(text, kSetting); });
@@ -120,11 +120,7 @@ Tool tool_of(const Words& command) {
   if (name == "gradle" || name == "gradlew") return Tool::gradle;
   if (name == "cargo" && verb_of_cargo_test(command) != command.end() && !has_cargo_runner(command))
     return Tool::cargo;
-  if (process::place_of_go_test_flags(command) == 0) return Tool::none;
-  // Release 0.7.0 runs `go -C FOLDER test` inside, where these flags work.
-  Words rest = command;
-  const bool avoids_launcher = !take_go_launcher(rest).empty() || std::ranges::count(command, "-c") > 0;
-  return command[1] != "test" && avoids_launcher ? Tool::none : Tool::go;
+  return process::place_of_go_test_flags(command) == 0 ? Tool::none : Tool::go;
 }
 
 // shell_quoted() may use a form that only Bash knows.

@@ -24,10 +24,10 @@ namespace {
 // A byte asks for a branch, and a byte brings its exit code. start_program() needs the low numbers itself.
 constexpr int kTrunkLink = 100;
 
-pid_t start_apart(const TestRun& run, const Start& start, const skip::Descriptor& link) {
+pid_t start_apart(const TestRun& run, const Start& start, const Descriptor& link) {
   std::error_code ignored;
   std::filesystem::create_directory(run.folder, ignored);
-  const skip::Descriptor output(open_file(run.output_file(), O_WRONLY | O_CREAT | O_APPEND));
+  const Descriptor output(open_file(run.output_file(), O_WRONLY | O_CREAT | O_APPEND));
   if (!output.is_open()) process::throw_system_problem("creating a temporary file", errno);
   Spawn spawn{own_program(), run.options(), start.environment, {{1, output.get()}, {2, output.get()}},
               start.folder,  false};
@@ -54,11 +54,11 @@ int await_apart(pid_t child, const std::function<void()>& each_second = nullptr)
 }  // namespace
 
 int run_apart(const TestRun& run, const std::function<void()>& each_second) {
-  return await_apart(start_apart(run, {run.command, environment_with({})}, skip::Descriptor()), each_second);
+  return await_apart(start_apart(run, {run.command, environment_with({})}, Descriptor()), each_second);
 }
 
 int run_apart(const TestRun& run, const Start& start) {
-  return await_apart(start_apart(run, start, skip::Descriptor()));
+  return await_apart(start_apart(run, start, Descriptor()));
 }
 
 int Trunk::run_branch(const TestRun& run, const Start& start) {
@@ -69,12 +69,12 @@ int Trunk::run_branch(const TestRun& run, const Start& start) {
   }
   if (unsigned char code = 0; await_descriptor(link_.get(), POLLIN) && ::read(link_.get(), &code, 1) == 1)
     return code;
-  link_ = skip::Descriptor();
+  link_ = Descriptor();
   return await_apart(std::exchange(process_, 0));
 }
 
 void Trunk::end() {
-  link_ = skip::Descriptor();
+  link_ = Descriptor();
   if (is_waiting()) await_child(std::exchange(process_, 0));
 }
 

@@ -29,7 +29,7 @@ class Trunk {
   void end();
 
  private:
-  skip::Descriptor link_;
+  Descriptor link_;
   pid_t process_ = 0;
 };
 

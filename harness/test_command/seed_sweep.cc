@@ -89,7 +89,7 @@ int run_seed(const TestRun& run, const std::string& repeat_line) {
   bool has_told = false;
   return run_apart(run, [&] {
     if (has_told) return;
-    const std::string warning = skip::read_to_end(skip::open_to_read(run.silence_file()));
+    const std::string warning = read_to_end(open_to_read(run.silence_file()));
     has_told = warning.ends_with('\n');
     if (has_told) tell_user(absl::StrCat("warning: Seed ", run.seed, ": ", warning, "Repeat: ", repeat_line));
   });
@@ -131,7 +131,7 @@ void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const 
 }
 
 void report_failed_seed(const TestRun& run, std::uint64_t passed, SweepTally& tally) {
-  write_whole(STDOUT_FILENO, skip::read_to_end(skip::open_to_read(run.output_file())));
+  write_whole(STDOUT_FILENO, read_to_end(open_to_read(run.output_file())));
   const RunFacts facts = RunFacts::sum_in(run.folder);
   for (const std::string& warning : facts.warnings) tally.warn_once(warning);
   tell_user(absl::StrCat("Seed ", run.seed, ending_signal() != 0 ? " was interrupted" : " fails", ", after ",

@@ -45,8 +45,7 @@ std::string check_surefire_version(const std::vector<std::string>& command) {
     std::string version;
     if (!command[i].starts_with("surefire") || !command[i].ends_with("tmp")) continue;
     for (const std::string& folder : {command[i - 2], command[i - 1]}) {
-      if (RE2::PartialMatch(skip::read_to_end(skip::open_to_read(folder + "/" + command[i])), kUnsupported,
-                            &version))
+      if (RE2::PartialMatch(read_to_end(open_to_read(folder + "/" + command[i])), kUnsupported, &version))
         return "Surefire " + version +
                " is not supported, so the build may fail although its tests pass. Use version 3.0.0 or later "
                "of maven-surefire-plugin and maven-failsafe-plugin.";

@@ -75,7 +75,7 @@ struct PeerProcess {
   pid_t pid = 0;
 
   void start(const std::string& folder) {
-    const skip::Descriptor output(open_file(log, O_WRONLY | O_CREAT | O_APPEND));
+    const Descriptor output(open_file(log, O_WRONLY | O_CREAT | O_APPEND));
     pid = start_program({command.front(),
                          command,
                          environment_with({absl::StrCat("TMPDIR=", process::kScratchPath)}),
@@ -85,7 +85,7 @@ struct PeerProcess {
 
   std::string last_words() const {
     constexpr std::size_t kMax_bytes = 1500;
-    std::string text = skip::read_to_end(skip::open_to_read(log));
+    std::string text = read_to_end(open_to_read(log));
     text.erase(text.find_last_not_of('\n') + 1);
     return text.empty() ? ""
                         : " It last printed:\n" +

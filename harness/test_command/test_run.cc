@@ -267,7 +267,7 @@ int TestHost::run() {
   process::Service& command = supervisor_->add(spec());
   // Gradle writes the worker's settings at once, and then closes the pipe.
   if (is_gradle_worker_) {
-    supervisor_->deliver(command, {ShimInput{}, skip::read_to_end(skip::Descriptor(::dup(STDIN_FILENO)))});
+    supervisor_->deliver(command, {ShimInput{}, read_to_end(Descriptor(::dup(STDIN_FILENO)))});
     supervisor_->deliver(command, {ShimInput{}});
   }
   for (bool has_signalled = false; !failed() && !supervisor_->has_ended(command);) {

@@ -25,8 +25,7 @@ struct NativeCommand {
 constexpr const char* kReadsScenarios = "scenario files are read with the Protobuf library";
 constexpr std::array kNativeCommands = {
     NativeCommand{"test", "it traps the system calls of your command"},
-    NativeCommand{"explore", "it follows and signals the processes of your service"},
-    NativeCommand{"clock", "it replaces the clock of other processes"},
+    NativeCommand{"explore", "it traps the system calls of your service"},
     NativeCommand{"fuzz", "it forks worker processes"},
     NativeCommand{"demo", "its clients run on threads"},
     NativeCommand{"dump", "it opens a connection of its own; --data and the fixtures can dump"},
@@ -61,24 +60,14 @@ Status wasm::check_command(const std::vector<std::string>& words) {
   return ok_status();
 }
 
-Status wasm::check_serve(const cli::ServeArguments& arguments) {
-  if (arguments.skip.is_on) return needs_native("--skip-idle", "it replaces the clock of other processes");
-  return ok_status();
-}
-
 Status wasm::check_request(const std::string& request) {
   if (!adds_rule_for_process(request)) return ok_status();
   return needs_native("A rule that kills or pauses a client", "it looks up the process of a connection");
 }
 
-void cli::add_skip_options(CLI::App& app, SkipArguments& out) {
-  CLI::Option* const skip_idle = app.add_flag("--skip-idle", out.is_on, kNativeOnly);
-  app.add_option("--exempt-peer", out.exempt_peers, kNativeOnly)->needs(skip_idle);
-  app.add_option("--exempt-process", out.exempt_processes, kNativeOnly)->needs(skip_idle);
+const char* cli::summary_of_linux_command(const char* /*summary*/) {
+  return kNativeOnly;
 }
-
-// `clock` is one of kNativeCommands, and CLI11 throws if a command is added twice.
-void cli::add_clock_command(CLI::App& /*app*/, ClockArguments& /*out*/) {}
 
 // This is called after `test`, `explore`, `demo` and `dump` have been added.
 void cli::add_scenario_commands(CLI::App& app, Arguments& /*out*/) {

@@ -10,7 +10,6 @@ namespace wt::harness::wasm {
 
 // These return InvalidArgument with a sentence for what the module cannot do.
 Status check_command(const std::vector<std::string>& words);
-Status check_serve(const cli::ServeArguments& arguments);
 Status check_request(const std::string& request);
 
 }  // namespace wt::harness::wasm

@@ -85,7 +85,6 @@ void send_http(RequestId request, const HttpResponse& response) {
 // --- the start ---
 
 StatusOr<std::unique_ptr<Server>> Server::create(cli::ServeArguments arguments, cli::ServedData data) {
-  if (Status allowed = check_serve(arguments); !allowed.ok()) return allowed;
   data.prepare(arguments.session);
   std::optional<cli::Resumption> resumption;
   if (arguments.resume.file.empty()) {

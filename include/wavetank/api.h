@@ -7,14 +7,11 @@
 #pragma once
 
 #include "wavetank/api_values.h"
-#include "wavetank/bindings.h"
 
 // clang-format off
 namespace wavetank {
 inline namespace v1 {
 namespace api {
-
-using v1::get;
 
 struct NewHeader {
   // The name.
@@ -4083,5 +4080,3 @@ class Client {
 }  // namespace v1
 }  // namespace wavetank
 // clang-format on
-
-#include "wavetank/compat/api.h"

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <ostream>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -145,16 +146,14 @@ struct IgnoreField {
 
 }  // namespace detail
 
-// Prints a request or a response as JSON. Both are templates, so that a program's own operator takes
-// precedence.
-template <class Traits, class Struct,
+// Prints a request or a response as JSON.
+template <class Struct,
           class = decltype(Struct::for_each_field(std::declval<const Struct&>(), detail::IgnoreField()))>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Struct& value) {
-  return out << detail::json_text(detail::Codec<Struct>::encode(value)).c_str();
+std::ostream& operator<<(std::ostream& out, const Struct& value) {
+  return out << detail::json_text(detail::Codec<Struct>::encode(value));
 }
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Json& value) {
-  return out << value.text.c_str();
+inline std::ostream& operator<<(std::ostream& out, const Json& value) {
+  return out << value.text;
 }
 
 }  // namespace api

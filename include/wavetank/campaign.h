@@ -20,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <ostream>
 #include <string>
 #include <vector>
 
@@ -181,12 +182,10 @@ struct ConsumerOptions {
 // A member of a consumer group.
 class WAVETANK_API Consumer : public SimulatedClient {
  public:
-  Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
-  Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics);
   Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
-           const ConsumerOptions& options);
+           const ConsumerOptions& options = {});
   Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics,
-           const ConsumerOptions& options);
+           const ConsumerOptions& options = {});
   ~Consumer();
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
@@ -205,12 +204,10 @@ struct ShareConsumerOptions {
 class WAVETANK_API ShareConsumer : public SimulatedClient {
  public:
   enum class Acknowledgement { accept, release, reject };
-  ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
-  ShareConsumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics);
   ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics,
-                const ShareConsumerOptions& options);
+                const ShareConsumerOptions& options = {});
   ShareConsumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics,
-                const ShareConsumerOptions& options);
+                const ShareConsumerOptions& options = {});
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // The first acknowledges all polled records, and the second those with that value.
@@ -262,22 +259,9 @@ struct PulsarConsumerOptions {
 class WAVETANK_API PulsarConsumer : public SimulatedClient {
  public:
   PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
-                 const PulsarConsumerOptions& options);
+                 const PulsarConsumerOptions& options = {});
   PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
-                 const PulsarConsumerOptions& options);
-  // As templates, these leave braces to those above. g++ 12 would make a string of `{.schema = {"STRING"}}`.
-  template <class = void>
-  PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
-                 const std::string& type = "Exclusive")
-      : PulsarConsumer(run, topic, subscription, PulsarConsumerOptions{type}) {}
-  template <class = void>
-  PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
-                 const std::string& type = "Exclusive")
-      : PulsarConsumer(cluster, topic, subscription, PulsarConsumerOptions{type}) {}
-#ifdef WAVETANK_DETAIL_FORMER_SYMBOLS
-  PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
-                 const std::string& type);
-#endif
+                 const PulsarConsumerOptions& options = {});
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // Without a value these concern all polled messages, and else those with that value.
@@ -393,19 +377,48 @@ WAVETANK_API std::function<void(Run&)> with_oracle(const Campaign& campaign,
 // These two are the generator of wavetank/rapidcheck.h, for any other property testing library.
 // Returns 1 to `most` of the candidates, or none without candidates. Those that programs survive least often
 // are the most likely. A fault may get any occurrence between its lowest and highest listed one.
-template <class = void>
-std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most);
+WAVETANK_API std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed,
+                                            int most);
 // Returns the lists to try in place of a failing one, simplest first.
-template <class = void>
-std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
-                                              const std::vector<Fault>& candidates);
+WAVETANK_API std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
+                                                           const std::vector<Fault>& candidates);
 
-// Fault, Record, Failure and Result have to_string() and operator<<. A fault is printed as the C++ code that
-// Campaign::run_with accepts. Fault and Record also have == and !=. Records are equal if their keys, values
-// and headers are.
+// Returns the C++ code that Campaign::run_with accepts.
+WAVETANK_API std::string to_string(const Fault& fault);
+WAVETANK_API std::string to_string(const Record& record);
+WAVETANK_API std::string to_string(const Failure& failure);
+inline std::string to_string(const Result& result) {
+  return result.report();
+}
+inline std::ostream& operator<<(std::ostream& out, const Fault& fault) {
+  return out << to_string(fault);
+}
+inline std::ostream& operator<<(std::ostream& out, const Record& record) {
+  return out << to_string(record);
+}
+inline std::ostream& operator<<(std::ostream& out, const Failure& failure) {
+  return out << to_string(failure);
+}
+inline std::ostream& operator<<(std::ostream& out, const Result& result) {
+  return out << to_string(result);
+}
+
+inline bool operator==(const Fault& a, const Fault& b) {
+  return a.point == b.point && a.action == b.action && a.nth == b.nth && a.api == b.api &&
+         a.error == b.error && a.delay_ms == b.delay_ms;
+}
+inline bool operator!=(const Fault& a, const Fault& b) {
+  return !(a == b);
+}
+// Records are equal if their keys, values and headers are.
+inline bool operator==(const Record& a, const Record& b) {
+  return a.key == b.key && (a.has_key == b.has_key || !a.key.empty()) && a.value == b.value &&
+         a.has_value == b.has_value && a.headers == b.headers;
+}
+inline bool operator!=(const Record& a, const Record& b) {
+  return !(a == b);
+}
 
 }  // namespace sim
 }  // namespace v1
 }  // namespace wavetank
-
-#include "wavetank/compat/campaign.h"

@@ -13,12 +13,14 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
 #include <map>
 #include <memory>
 #include <optional>
+#include <ostream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -26,7 +28,6 @@
 #include <utility>
 #include <vector>
 
-#include "wavetank/compat/cluster.h"
 #include "wavetank/incidents.h"
 #include "wavetank/printing.h"
 #include "wavetank/types.h"
@@ -37,6 +38,48 @@ inline namespace v1 {
 namespace detail {
 class ClusterImpl;
 class ViewImpl;
+
+template <class Text>
+using IfText = std::enable_if_t<std::is_convertible_v<const Text&, std::string_view>, int>;
+
+// The second argument of Cluster::write. It takes a record, a value, or a list of either.
+// NOLINTBEGIN(google-explicit-constructor): the conversions are its purpose.
+class RecordsToWrite {
+ public:
+  RecordsToWrite() = default;
+  RecordsToWrite(std::initializer_list<TopicRecord> records) : records_(records) {}
+  RecordsToWrite(std::size_t count, const TopicRecord& record) : records_(count, record) {}
+  template <class Iterator, class = decltype(TopicRecord(*std::declval<Iterator>()))>
+  RecordsToWrite(Iterator first, Iterator last) : records_(first, last) {}
+  template <class List, std::enable_if_t<std::is_convertible_v<List, std::vector<TopicRecord>>, int> = 0>
+  RecordsToWrite(List&& records) {  // NOLINT(bugprone-forwarding-reference-overload): it is constrained.
+    std::vector<TopicRecord> converted = std::forward<List>(records);
+    records_.swap(converted);
+  }
+  template <class Record, std::enable_if_t<std::is_same_v<Record, TopicRecord>, int> = 0>
+  RecordsToWrite(const Record& record) : records_(1, record) {}
+  template <class Text, IfText<Text> = 0>
+  RecordsToWrite(const Text& value) {
+    add(value);
+  }
+  template <class Text, IfText<Text> = 0>
+  RecordsToWrite(std::initializer_list<Text> values) {
+    for (const Text& value : values) add(value);
+  }
+  template <class Text, IfText<Text> = 0>
+  RecordsToWrite(const std::vector<Text>& values) {
+    for (const Text& value : values) add(value);
+  }
+
+  std::vector<TopicRecord> take() { return std::move(records_); }
+
+ private:
+  void add(std::string_view value) { records_.emplace_back().value.emplace(value); }
+
+  std::vector<TopicRecord> records_;
+};
+// NOLINTEND(google-explicit-constructor)
+
 }  // namespace detail
 
 // An armed fault rule. Copies are the same rule. Calls throw once the rule or its cluster is gone.
@@ -202,14 +245,12 @@ class WAVETANK_API Cluster {
 
   // --- topics ---
   void create_topic(const std::string& name, const TopicSpec& spec = {});
-#if WAVETANK_COMPAT != 3
   // It is a template, so that a list in braces is never ambiguous.
   template <class Count, std::enable_if_t<std::is_integral_v<Count>, int> = 0>
   void create_topic(const std::string& name, Count partitions,
                     const std::map<std::string, std::string>& configs = {}) {
     create_topic(name, TopicSpec{static_cast<int>(partitions), -1, configs});
   }
-#endif
   void delete_topic(const std::string& name);
   // Deletes all records of a topic. Offsets go on counting, so running consumers miss nothing.
   void clear(const std::string& topic);
@@ -226,13 +267,7 @@ class WAVETANK_API Cluster {
   // Many records are written in several steps, so those before a failure may have been written.
   // It takes a record or a list of them, or values without keys: `write("orders", {"a", "b"})`. A key needs
   // a record: `write("orders", {{.value = "100", .key = "alice"}})`.
-#if WAVETANK_COMPAT == 0
-  std::vector<TopicRecord> write(const std::string& topic, detail::RecordsToWrite records) {
-    return write_all(topic, records.take());
-  }
-#else
-  WAVETANK_DETAIL_FORMER_WRITE
-#endif
+  std::vector<TopicRecord> write(const std::string& topic, detail::RecordsToWrite content);
   // Reads to the end, as a read_committed consumer does, one partition after the other. -1 means all.
   std::vector<TopicRecord> records(const std::string& topic, int partition = -1, std::int64_t from = 0) const;
 
@@ -365,10 +400,8 @@ class WAVETANK_API Cluster {
     std::string report{};
 
     [[nodiscard]] bool ok() const { return anomalies.empty() && not_judged.empty(); }
-    template <class Traits>
-    friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                                        const Verdict& verdict) {
-      return out << verdict.report.c_str();
+    friend std::ostream& operator<<(std::ostream& out, const Verdict& verdict) {
+      return out << verdict.report;
     }
   };
   // Checks what clients have done (docs/reference/history-checker.md). In the topics `exactly_once`, no two
@@ -379,26 +412,15 @@ class WAVETANK_API Cluster {
   [[nodiscard]] Verdict judge(const std::vector<std::string>& exactly_once);
 
   // --- the names that the Python package has for calls above ---
-  std::string bootstrap() const {
-    return kafka_bootstrap();
-  }
-  std::string control() {
-    return page_url();
-  }
-  std::string story() const {
-    return timeline();
-  }
-  void expire(const std::string& group, const std::string& member) {
-    expire_member(group, member);
-  }
-  void abort(const std::string& transaction) {
-    abort_transaction(transaction);
-  }
+  std::string bootstrap() const { return kafka_bootstrap(); }
+  std::string control() { return page_url(); }
+  std::string story() const { return timeline(); }
+  void expire(const std::string& group, const std::string& member) { expire_member(group, member); }
+  void abort(const std::string& transaction) { abort_transaction(transaction); }
 
  private:
   friend class detail::ClusterImpl;
   Cluster(const Options& options, TimePoint start);
-  std::vector<TopicRecord> write_all(const std::string& topic, std::vector<TopicRecord> records);
 
   std::shared_ptr<detail::ClusterImpl> impl_;
 };

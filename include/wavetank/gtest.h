@@ -93,7 +93,7 @@ class GoogleTestTimeline : public ::testing::EmptyTestEventListener {
     const std::vector<detail::AssertedFailure> failures = detail::take_asserted_failures();
     const bool are_checked = std::all_of(failures.begin(), failures.end(),
                                          [](const detail::AssertedFailure& one) { return one.is_checked; });
-    if (uncounted && are_checked && !test.result()->Failed() && WAVETANK_COMPAT != 4) {
+    if (uncounted && are_checked && !test.result()->Failed()) {
       ADD_FAILURE_AT(uncounted->file.c_str(), uncounted->line)
           << uncounted->text
           << "\nThis assertion has failed in a campaign. For a failure that the test expects, use "

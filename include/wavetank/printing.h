@@ -53,10 +53,9 @@ WAVETANK_API std::string printed(const Trouble& trouble);
 
 }  // namespace detail
 
-// It is a template, so that an operator which a program has written for one of these types takes precedence.
-template <class Traits, class Value, class = decltype(detail::printed(std::declval<const Value&>()))>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Value& value) {
-  return out << detail::printed(value).c_str();
+template <class Value, class = decltype(detail::printed(std::declval<const Value&>()))>
+std::ostream& operator<<(std::ostream& out, const Value& value) {
+  return out << detail::printed(value);
 }
 
 }  // namespace v1

@@ -131,5 +131,3 @@ class WAVETANK_API Process {
 }  // namespace sim
 }  // namespace v1
 }  // namespace wavetank
-
-#include "wavetank/compat/process.h"

@@ -15,7 +15,6 @@
 namespace wavetank {
 inline namespace v1 {
 
-// Its operator<< prints the report.
 struct ScenarioResult {
   std::string name{};
   std::string check{};      // It names what has failed, such as "history.lost".
@@ -24,6 +23,9 @@ struct ScenarioResult {
   std::string recording{};  // Only a failure has this file.
 
   [[nodiscard]] bool ok() const { return check.empty(); }
+  friend std::ostream& operator<<(std::ostream& out, const ScenarioResult& result) {
+    return out << result.report;
+  }
 };
 
 // Starts `wavetank run`, because the library has no Protobuf runtime that could clash with the test's own.
@@ -45,10 +47,8 @@ struct ConversionResult {
   std::string report{};
 
   [[nodiscard]] bool ok() const { return exit_code == 0 && reproduces; }
-  template <class Traits>
-  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                                      const ConversionResult& result) {
-    return out << result.report.c_str();
+  friend std::ostream& operator<<(std::ostream& out, const ConversionResult& result) {
+    return out << result.report;
   }
 };
 
@@ -60,5 +60,3 @@ struct ConversionResult {
 
 }  // namespace v1
 }  // namespace wavetank
-
-#include "wavetank/compat/scenario.h"

@@ -11,19 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "wavetank/bound_members.h"
 #include "wavetank/standard_library.h"
 
 #ifndef WAVETANK_API  // The build of the DLL defines it.
 #define WAVETANK_API __attribute__((visibility("default")))
-#endif
-
-// Where two releases contradict each other, -DWAVETANK_COMPAT=3 or 4 chooses the way of 0.3.0 or 0.4.0
-// (docs/reference/compat.md). All sources of a program need the same value.
-#ifndef WAVETANK_COMPAT
-#define WAVETANK_COMPAT 0
-#elif WAVETANK_COMPAT != 0 && WAVETANK_COMPAT != 3 && WAVETANK_COMPAT != 4
-#error "WAVETANK_COMPAT must be 3 for version 0.3.0 and earlier ones, or 4 for version 0.4.0."
 #endif
 
 namespace wavetank {
@@ -36,15 +27,13 @@ enum class ErrorCode {
   invalid_argument,
   not_found,
   already_exists,
-  timed_out,       // The cluster gave no answer, or the server that has to do the work is down.
+  timed_out,       // The cluster gave no answer.
   would_deadlock,  // a call from inside a predicate
   finding,         // an invariant was violated; only looking is possible
   incomplete,      // the recording has reached its limit, or its file cannot be written
   stopped,         // the cluster has been destroyed or could not start
   interrupted,     // end_advance() came before the jump was over
-#if WAVETANK_COMPAT != 3
-  unavailable,  // With WAVETANK_COMPAT=4, a server that is down gives this instead of timed_out.
-#endif
+  unavailable,     // The server that has to do the work is down or not ready.
 };
 
 // What misuse and failed calls throw. what() is a sentence.
@@ -54,19 +43,12 @@ class WAVETANK_API Error : public std::runtime_error {
   Error(ErrorCode code, const std::string& message, const std::string& control_code);
   Error(const Error&) noexcept;
   ~Error() override;
-  ErrorCode code() const noexcept {
-    if (WAVETANK_COMPAT == 0 && code_ == kUnavailable) explain_timed_out();
-    return WAVETANK_COMPAT != 4 && code_ == kUnavailable ? ErrorCode::timed_out : code_;
-  }
+  ErrorCode code() const noexcept { return code_; }
   // Returns the code of the control API, such as "not_found" or "unavailable". For a simulated client it is
   // the protocol's error, such as "INVALID_TXN_STATE".
   std::string control_code() const;
 
  private:
-  static constexpr auto kUnavailable = static_cast<ErrorCode>(9);  // WAVETANK_COMPAT=3 hides its name.
-  // A comparison with ErrorCode::unavailable compiles and never matches, so this prints a note, once.
-  static void explain_timed_out() noexcept;
-
   ErrorCode code_;
   std::shared_ptr<const std::string> control_code_;  // Copying an exception must not throw.
 };
@@ -128,8 +110,6 @@ struct TopicSpec {
   // "kafka".
   std::string entry_format{};
   std::map<std::string, std::string> properties{};  // These are Pulsar's topic properties.
-
-  WAVETANK_DETAIL_MEMBER_GET
 };
 
 struct LoadOptions {
@@ -203,8 +183,6 @@ struct Options {
   // How the protocols treat each other: "unified" or "kop" (docs/simulated/between-protocols.md). Empty means
   // the first, with a warning where a client relies on it.
   std::string interop{};
-
-  WAVETANK_DETAIL_MEMBER_GET
 };
 
 // A record for Cluster::write, or from Cluster::records. Keys and values are any bytes. With ==, records are
@@ -260,6 +238,10 @@ struct TopicRecord {
   std::string value_error{};
   std::string key_error{};
 };
+WAVETANK_API bool operator==(const TopicRecord& one, const TopicRecord& other);
+inline bool operator!=(const TopicRecord& one, const TopicRecord& other) {
+  return !(one == other);
+}
 
 // A partition as its leader has it; offsets are -1 while nobody leads.
 struct Partition {
@@ -408,8 +390,6 @@ struct Request {
   // This is the first error code in the response, or 0. It is empty while no response has left the broker.
   std::optional<int> error_code{};
   std::string error{};  // It is the name of that error, such as "PRODUCER_FENCED", or empty.
-
-  WAVETANK_DETAIL_MEMBER_GET
 };
 
 // A recording repeated without sockets.
@@ -427,5 +407,3 @@ struct Replay {
 
 }  // namespace v1
 }  // namespace wavetank
-
-#include "wavetank/compat/types.h"

@@ -1,6 +1,6 @@
 # The program and the libraries as a conda package. `./dev conda` builds it with rattler-build.
 context:
-  version: 0.9.0
+  version: 0.10.0
 
 package:
   name: wavetank
@@ -49,7 +49,7 @@ requirements:
 tests:
   - package_contents:
       bin: [wavetank]
-      lib: [wavetank, wavetank-c, wavetank-rdkafka]
+      lib: [wavetank, wavetank-c]
       include: [wavetank/cluster.h]
       files: [lib/cmake/wavetank/wavetankConfig.cmake]
   - script:

@@ -36,7 +36,7 @@ def check(place):
     shutil.copytree(place.sources / "go/tests", folder / "tests")
     run("go", "test", "-count=1", "./tests/...", folder=folder)
     if place.module:
-        run("go", "test", "-count=1", "-skip", "Explor", "./tests/...", folder=folder, WAVETANK_ENGINE="wasm")
+        run("go", "test", "-count=1", "./tests/...", folder=folder, WAVETANK_ENGINE="wasm")
         module = shutil.copytree(place.dist / "go/wavetank", place.empty("go-unstartable") / "wavetank")
         (module / "program.gz").write_bytes(gzip.compress(wasm.unstartable_program(place), 1))
         run("go", "mod", "edit", f"-replace=wavetank={module}", folder=folder)

@@ -73,7 +73,7 @@ def check(place):
     maven(*words, folder=folder)
     check_adapters(place, words)
     if place.module:
-        maven(*words, "-Dtest=!ExploreTest*", folder=folder, WAVETANK_ENGINE="wasm")
+        maven(*words, folder=folder, WAVETANK_ENGINE="wasm")
         # The tests' resources come before the artifact on the class path.
         program = folder / f"src/test/resources/wavetank/program/linux-{place.architecture.java}"
         program.parent.mkdir(parents=True)

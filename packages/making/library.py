@@ -1,4 +1,4 @@
-"""The portable library: an archive with libwavetank.so, the C libraries, the headers, the package files and the
+"""The portable library: an archive with libwavetank.so, the C library, the headers, the package files and the
 program."""
 
 import pathlib
@@ -12,8 +12,7 @@ from .place import CheckFailed, Place, copy_files, missing, run
 from .root import add_system_libraries, run_inside, system_library
 
 SYSTEM = C_LIBRARY | CPP_RUNTIME
-DOCUMENTED_PARTS = ("libwavetank.so", "libwavetank-c.so", "libwavetank-rdkafka.so", "wavetank.pc", "wavetank-c.pc",
-                    "wavetank-rdkafka.pc", "wavetankConfig.cmake")
+DOCUMENTED_PARTS = ("libwavetank.so", "libwavetank-c.so", "wavetank.pc", "wavetank-c.pc", "wavetankConfig.cmake")
 
 
 def missing_to_make() -> str | None:
@@ -28,7 +27,7 @@ def assemble(place: Place, prefix: pathlib.Path) -> None:
     """Copies the installed library to `prefix`, with the shared libraries that a machine may lack."""
     shutil.copytree(place.library, prefix, symlinks=True)
     if lacking := [name for name in DOCUMENTED_PARTS if not any(prefix.rglob(name))]:
-        raise CheckFailed(f"the build has left out {', '.join(lacking)}; wavetank::rdkafka needs librdkafka-dev")
+        raise CheckFailed(f"the build has left out {', '.join(lacking)}")
     library = next(prefix.rglob("libwavetank.so"))
     if "$ORIGIN/wavetank" not in run("readelf", "--dynamic", library):
         return  # The ordinary library uses those of the machine.
@@ -60,15 +59,6 @@ def pkg_config(folder: pathlib.Path, name: str) -> list[str]:
     return shlex.split(run("pkg-config", "--cflags", "--libs", name, PKG_CONFIG_LIBDIR=folder / "pkgconfig"))
 
 
-def former_stand_in(place: Place, root: pathlib.Path, soname: str) -> pathlib.Path:
-    """Returns a library that gives the linker what a former release gave it: its soname and the C functions."""
-    symbols = (place.root / "tests/compat/surface/symbols.txt").read_text(encoding="utf-8").splitlines()
-    source = root / "stand_in.c"
-    source.write_text("".join(f"void {name}(void) {{}}\n" for name in symbols if name.startswith("wt_")))
-    run(place.architecture.tool("gcc"), "-shared", f"-Wl,-soname,{soname}", source, "-o", root / "stand_in.so")
-    return root / "stand_in.so"
-
-
 def check(place: Place) -> None:
     """Builds users' programs against the archive, and runs them where there is only the C and C++ runtime."""
     root = place.empty("library")
@@ -89,7 +79,5 @@ def check(place: Place) -> None:
 
     try_program("g++", "main.cc", "-std=c++17", *pkg_config(folder, "wavetank"))
     try_program("gcc", "main.c", *pkg_config(folder, "wavetank-c"))
-    for layout in sorted((place.root / "tests/compat/layouts").iterdir()):
-        try_program("gcc", "main.c", f"-I{root}/opt/include", former_stand_in(place, root, layout.stem))
     if not place.architecture.is_foreign:
         run(sys.executable, "-B", place.root / "tests/consumer/sanitized/test_sanitized.py", root / "opt", limit=900)

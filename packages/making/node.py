@@ -18,7 +18,7 @@ def missing_to_check():
 def make(place):
     folder = place.empty("node-package")
     source = place.sources / "node"
-    copy_files(source, folder, "index.js", "index.d.ts", "api.js", "api.d.ts", "data.js", "explore.js", "program.js",
+    copy_files(source, folder, "index.js", "index.d.ts", "api.js", "api.d.ts", "data.js", "program.js", "runners.js",
                "cli.js", "README.md")
     if wasm.folder_of(place):
         shutil.copytree(wasm.folder_of(place), folder / "wasm")
@@ -44,7 +44,7 @@ def check(place):
         "es2022,esnext.disposable", "test/types.ts", folder=folder)
     run("node", "--test", "test/", folder=folder, PATH=f"{folder / 'node_modules/.bin'}:{os.environ['PATH']}")
     if place.module:
-        tests = [path for path in sorted((folder / "test").glob("*.test.js")) if path.name != "explore.test.js"]
+        tests = sorted((folder / "test").glob("*.test.js"))
         run("node", "--test", *tests, folder=folder, WAVETANK_ENGINE="wasm",
             PATH=f"{folder / 'node_modules/.bin'}:{os.environ['PATH']}")
         (folder / "node_modules/wavetank/bin/wavetank").write_bytes(wasm.unstartable_program(place))

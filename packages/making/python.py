@@ -44,16 +44,13 @@ def check_failure(folder):
 
 def check_exploration(place, path):
     """The first exploration finds the loss that its page shows. All of its faults would take minutes."""
-    folder = place.empty("exploration")
-    for page, section in (("search/explore.md", "A first search"), ("reference/real-time.md", "Search a test")):
-        # Elsewhere than on x86-64, the first section only writes the service that the second one needs.
-        can_run = section != "A first search" or place.architecture.name == "x86_64"
-        script = script_of(place.root / "docs" / page, section)
-        output = run("bash", "-c", 'bash -c "$0"' if can_run else 'bash -c "$0"; true', script,
-                     folder=folder, PATH=path,
-                     WAVETANK_EXPLORE_OPTIONS="--repeats 0 --only 'kill before Produce invoices by billing #1'")
-        if can_run and "LOST      invoices lacks 'invoice for tea'" not in output:
-            raise CheckFailed(f"'{section}' does not report the lost invoice:\n{output}")
+    if place.architecture.name != "x86_64":
+        return
+    output = run("bash", "-c", script_of(place.root / "docs/search/explore.md", "A first search"),
+                 folder=place.empty("exploration"), PATH=path,
+                 WAVETANK_EXPLORE_OPTIONS="--repeats 0 --only 'kill before Produce invoices by billing #1'")
+    if "LOST      invoices lacks 'invoice for tea'" not in output:
+        raise CheckFailed(f"the first search does not report the lost invoice:\n{output}")
 
 
 def check_other_systems(place, folder):
@@ -80,7 +77,7 @@ def check(place):
     check_exploration(place, path)
     run(folder / ".venv/bin/pytest", "-q", "tests", folder=folder, PATH=path)
     if place.module:
-        run(folder / ".venv/bin/pytest", "-q", "tests", "--ignore=tests/test_exploring.py", "--ignore=tests/test_on_ray.py",
+        run(folder / ".venv/bin/pytest", "-q", "tests", "--ignore=tests/test_on_ray.py",
             folder=folder, PATH=path, WAVETANK_ENGINE="wasm")
         next(folder.glob(".venv/lib/*/site-packages/wavetank/bin/wavetank")).write_bytes(wasm.unstartable_program(place))
         run(folder / ".venv/bin/pytest", "-q", "tests/test_data.py", folder=folder, PATH=path)

@@ -69,8 +69,8 @@ def dump_and_load(binaries: Path, program: Path, folder: Path) -> None:
 def search(binaries: Path, program: Path, folder: Path) -> None:
     lines = [{"topic": "orders", "value": f"order {number}"} for number in range(4)]
     (folder / "orders.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
-    run(program, "explore", "--virtual-time", "--topic", "invoices", "--load", "orders.jsonl",
-        "--service", binaries / "process_bench", folder=folder)
+    run(program, "explore", "--topic", "invoices", "--load", "orders.jsonl",
+        "--service", binaries / "process_twins", folder=folder)
 
 
 def main() -> None:
@@ -83,7 +83,7 @@ def main() -> None:
             run(program, "fuzz", "--first", FIRST_SEED, "--seeds", seeds, "--log-kind", kind, folder=folder)
         load_sockets(binaries, program, folder)
         dump_and_load(binaries, program, folder)
-        if (binaries / "process_bench").exists():  # Processes need x86-64 or aarch64.
+        if (binaries / "process_twins").exists():  # Processes need x86-64 or aarch64.
             search(binaries, program, folder)
 
 

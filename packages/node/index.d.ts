@@ -335,14 +335,3 @@ export function withWavetank<Row extends unknown[]>(options: Options, test: (tan
     (...row: Row) => Promise<void>;
 export function withWavetank<Row extends unknown[]>(test: (tank: Wavetank, ...row: Row) => unknown):
     (...row: Row) => Promise<void>;
-
-export interface ExploreOptions extends Options {
-  /** Options of `wavetank explore`, such as `['--jobs', '4']`. */
-  explore?: string[];
-  /** A command that runs only this test. By default it is derived from node:test, Jest, Vitest or Mocha. */
-  command?: string[];
-}
-
-/** Like withWavetank, but the test runs once for each fault that its service can meet, and fails with the findings. */
-export function explore(options: ExploreOptions, test: (tank: Wavetank) => unknown): () => Promise<void>;
-export function explore(test: (tank: Wavetank) => unknown): () => Promise<void>;

@@ -9,8 +9,8 @@ const https = require('node:https');
 const {clearTimeout, setTimeout} = require('node:timers');
 const {Api} = require('./api.js');
 const {Rounding, dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly} = require('./data.js');
-const {explored, runnerTimeout, withRunnerTimeout} = require('./explore.js');
 const {ATTACH_INSTEAD, WASM_MAIN, checkModule, nativeProgram} = require('./program.js');
+const {runnerTimeout} = require('./runners.js');
 
 // The fixture's timer must be due before the runner's, which has started a moment earlier.
 const TIMEOUT_MARGIN_MS = 25;
@@ -319,7 +319,7 @@ class Wavetank {
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/records`, {records})).records;
   }
   async records(topic, {partition, from = 0, bigints} = {}) {
-    const isExact = bigints === undefined ? this.#hasWrittenBigInt || process.env.WAVETANK_COMPAT === '4' : bigints;
+    const isExact = bigints === undefined ? this.#hasWrittenBigInt : bigints;
     const round = bigints === undefined ? this.#rounding.parserFor(topic) : JSON.parse;
     const parse = isExact ? parseExactly : round;
     const pages = [];
@@ -365,7 +365,7 @@ class Wavetank {
   }
 
   async advance(ms, {silenceCounts = false} = {}) {
-    if (this.#worker && (process.env.WAVETANK_CLOCK || require('node:fs').existsSync('/proc/wavetank'))) {
+    if (this.#worker && require('node:fs').existsSync('/proc/wavetank')) {
       process.emitWarning('advance() of a cluster with inProcess does not move the shared clock of its clients. Sleep instead.');
     }
     await this.call('POST', '/v1/advance', {ms, silence_counts: silenceCounts});
@@ -514,14 +514,4 @@ function withWavetank(options, test) {
   };
 }
 
-// The same test, run once for each fault.
-function explore(options, test) {
-  if (typeof options === 'function') return explore({}, options);
-  if (options.inProcess) throw new WavetankError('invalid_argument', 'explore() needs the native program for Linux; leave out inProcess.');
-  const cluster = {...options};
-  delete cluster.explore;
-  delete cluster.command;
-  return explored(command, options, withWavetank(cluster, withRunnerTimeout(test)));
-}
-
-module.exports = {Wavetank, WavetankError, attach, explore, start, withWavetank};
+module.exports = {Wavetank, WavetankError, attach, start, withWavetank};

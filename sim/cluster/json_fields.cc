@@ -96,7 +96,7 @@ StatusOr<json::object> parse_object(std::string_view text) {
   if (text.size() > kMaxText_bytes)
     return make_status(StatusCode::kInvalidArgument, "The request is longer than the limit of 64 MiB.");
   // Editors on Windows begin a file with a byte order mark.
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
     return make_status(StatusCode::kInvalidArgument, "The request is in UTF-16; send it in UTF-8.");
   boost::system::error_code error;

@@ -161,8 +161,7 @@ void write(ByteWriter& out, const Config& config) {
   write(out, config.compatibility_group);
   write(out, config.default_metadata);
   write(out, config.override_metadata);
-  // Without this setting a record has the bytes, and a run the trace hash, that it had in release 0.2.0.
-  if (config.validate_new_schemas) write(out, config.validate_new_schemas);
+  write(out, config.validate_new_schemas);
 }
 void read(ByteReader& in, Config& config) {
   read(in, config.level);
@@ -171,7 +170,7 @@ void read(ByteReader& in, Config& config) {
   read(in, config.compatibility_group);
   read(in, config.default_metadata);
   read(in, config.override_metadata);
-  if (in.remaining() > 0) read(in, config.validate_new_schemas);
+  read(in, config.validate_new_schemas);
 }
 
 void write(ByteWriter& out, const Context& context) {

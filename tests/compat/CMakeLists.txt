@@ -1,4 +1,4 @@
-# What earlier releases stored and offered must keep working (docs/reference/releases.md).
+# Stored files must keep opening, and the sonames must hold (docs/reference/releases.md).
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 function(add_compat name)
@@ -8,13 +8,9 @@ function(add_compat name)
 endfunction()
 
 add_compat(stored ${CMAKE_CURRENT_SOURCE_DIR}/test_stored.py)
-add_compat(program ${CMAKE_CURRENT_SOURCE_DIR}/test_program.py)
 if(WT_SANITIZE)
   return()  # Sanitizers change nothing in what follows.
 endif()
-add_compat(packages ${CMAKE_CURRENT_SOURCE_DIR}/test_packages.py)
-add_compat(sources ${CMAKE_CURRENT_SOURCE_DIR}/test_sources.py ${CMAKE_CXX_COMPILER} $<TARGET_FILE:wavetank_shared>)
-add_compat(go ${CMAKE_CURRENT_SOURCE_DIR}/test_go.py)
 
 # The layout of the public structs is read from the debug information of this object.
 add_library(public_types OBJECT public_types.cc)
@@ -22,10 +18,9 @@ target_include_directories(public_types PRIVATE ${CMAKE_SOURCE_DIR}/include)
 target_compile_options(public_types PRIVATE -g2 -gdwarf-4 -gno-split-dwarf -fno-lto -fno-eliminate-unused-debug-types
                        $<$<CXX_COMPILER_ID:Clang>:-fstandalone-debug>
                        $<$<CXX_COMPILER_ID:GNU>:-femit-class-debug-always>)
-set(library_and_types $<TARGET_FILE:wavetank_shared> $<TARGET_OBJECTS:public_types>)
-add_compat(library ${CMAKE_CURRENT_SOURCE_DIR}/test_library.py ${library_and_types})
-add_compat(linked ${CMAKE_CURRENT_SOURCE_DIR}/test_linked.py ${CMAKE_COMMAND} ${CMAKE_C_COMPILER} ${CMAKE_CXX_COMPILER})
-wt_label(needs:wavetank_libraries compat.sources compat.library compat.linked)
+add_compat(library ${CMAKE_CURRENT_SOURCE_DIR}/test_library.py $<TARGET_FILE:wavetank_shared> $<TARGET_OBJECTS:public_types>
+           ${CMAKE_COMMAND} ${CMAKE_C_COMPILER})
+wt_label(needs:wavetank_libraries compat.library)
 wt_label(needs:public_types compat.library)
 add_custom_target(record_layout VERBATIM
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/layout.py

@@ -1,4 +1,4 @@
-"""What the compatibility tests share: the program under test, a running cluster, and the recorded surface."""
+"""What the compatibility tests share: the program under test, and a running cluster."""
 import contextlib
 import json
 import os
@@ -13,21 +13,6 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 PROGRAM = str(pathlib.Path(os.environ.get("WT_BUILD_DIR", ROOT / "build" / "dev")) / "bin" / "wavetank")
 TIMEOUT_S = 120
-SKIPPED = 77
-
-
-def promised(name: str) -> list[str]:
-    """The lines of a list in surface/."""
-    return (HERE / "surface" / f"{name}.txt").read_text(encoding="utf-8").splitlines()
-
-
-def gone(name: str, present: set[str]) -> list[str]:
-    """The promised lines that are not present. With WT_EXTEND_SURFACE=1 the new ones are added to the list."""
-    lines = promised(name)
-    if os.environ.get("WT_EXTEND_SURFACE") == "1":
-        text = "".join(f"{line}\n" for line in sorted(present.union(lines)))
-        (HERE / "surface" / f"{name}.txt").write_text(text, encoding="utf-8")
-    return [line for line in lines if line not in present]
 
 
 def wavetank(*arguments: object) -> "subprocess.CompletedProcess[str]":

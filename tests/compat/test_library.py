@@ -1,33 +1,29 @@
-"""The shared library keeps its symbols, and its soname changes whenever the layout of a public type does.
+"""The soname of the library changes whenever the layout of a public type does, and that of the C library never.
 
-Arguments: the library, and the object file of public_types.cc.
+Arguments: the library, the object file of public_types.cc, cmake and the C compiler.
 """
+import os
 import pathlib
 import platform
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
 import unittest
 
 import layout
-from released import HERE, ROOT, gone
+from released import HERE, PROGRAM, ROOT
 
-LIBRARY, OBJECT = sys.argv[1:3]
+LIBRARY, OBJECT, CMAKE, C_COMPILER = sys.argv[1:5]
 
 
-def output_of(*command):
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+def output_of(*command, **variables):
+    return subprocess.run(command, capture_output=True, text=True, check=True, env={**os.environ, **variables}).stdout
 
 
 class Library(unittest.TestCase):
     maxDiff = None
-
-    def test_no_exported_symbol_is_gone(self):
-        rows = [line.split(" ", 2) for line in output_of("nm", "-DC", "--defined-only", LIBRARY).splitlines()]
-        # A weak function is a template that this build has not inlined. Programs have their own copy.
-        symbols = {name for _, kind, name in rows if kind != "W"}
-        self.assertEqual(gone("symbols", symbols), [])
 
     @unittest.skipUnless(platform.machine() == "x86_64", "the layouts are those of x86-64")
     def test_the_layout_is_that_of_the_soname(self):
@@ -42,10 +38,40 @@ class Library(unittest.TestCase):
         folder = ROOT / "include" / "wavetank"
         texts = "".join((folder / name).read_text(encoding="utf-8") for name in included)
         included += re.findall(r'#include ["<]wavetank/(.*)[">]', texts)
-        included += ["api.h", "compat/api.h"]  # Their structs are converted in the header, and never reach the library.
+        included += ["api.h"]  # Its structs are converted in the header, and never reach the library.
         included.append("rapidcheck.h")  # It declares no type.
         included += ["catch2.h", "gtest.h"]  # Their listeners are compiled into the user's program alone.
         self.assertEqual({str(header.relative_to(folder)) for header in folder.rglob("*.h")} - set(included), set())
+
+
+class CLibrary(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        scratch = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(scratch.cleanup)
+        cls.prefix = pathlib.Path(scratch.name)
+        output_of(CMAKE, "--install", pathlib.Path(PROGRAM).parents[1], "--prefix", cls.prefix, "--component", "wavetank")
+        cls.lib = next(cls.prefix.rglob("libwavetank.so")).parent
+
+    def test_a_foreign_function_interface_loads_it(self):
+        script = "import ctypes, sys; print(ctypes.CDLL(sys.argv[1]).wt_end_advance(None))"
+        self.assertEqual(output_of(sys.executable, "-c", script, self.lib / "libwavetank-c.so.1"), "-1\n")
+
+    def test_a_c_program_needs_only_the_soname_that_stays(self):
+        flags = output_of("pkg-config", "--cflags", "--libs", "wavetank-c", PKG_CONFIG_LIBDIR=str(self.lib / "pkgconfig"))
+        program = self.prefix / "program"
+        output_of(C_COMPILER, ROOT / "tests/consumer/project/main.c", *shlex.split(flags), "-o", program)
+        self.assertEqual(re.findall(r"NEEDED.*\[(.*wavetank.*)\]", output_of("readelf", "-d", program)),
+                         ["libwavetank-c.so.1"])
+        self.assertEqual(output_of(program), "consumer: linked from C\n")
+
+    def test_it_has_every_c_function_and_nothing_of_cpp(self):
+        def symbols(name):
+            return {line.split()[-1] for line in output_of("nm", "-D", "--defined-only", self.lib / name).splitlines()}
+
+        functions = {name for name in symbols("libwavetank.so") if name.startswith("wt_")}
+        self.assertEqual({name for name in symbols("libwavetank-c.so") if "wt_" in name or "wavetank" in name},
+                         functions)
 
 
 class Rule(unittest.TestCase):

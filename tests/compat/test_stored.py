@@ -4,6 +4,7 @@ import gzip
 import json
 import pathlib
 import re
+import tarfile
 import tempfile
 import unittest
 import urllib.parse
@@ -120,6 +121,25 @@ class OtherFiles(Scratch):
     def test_scenarios_pass(self):
         done = wavetank("run", *stored("scenarios/*.textproto"))
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_the_scenarios_that_releases_have_shipped_pass(self):
+        with tarfile.open(HERE / "stored/shipped_scenarios.tar.xz") as archive:
+            for member in archive:
+                (self.folder / member.name.replace("/", "-")).write_bytes(archive.extractfile(member).read())
+            count = len(archive.getmembers())
+        done = wavetank("run", self.folder)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn(f"{count} of {count} scenarios passed", done.stdout)
+
+    def test_a_scenario_in_utf16_passes(self):
+        done = wavetank("run", HERE / "samples/saved_by_powershell.textproto")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_the_former_names_of_fault_points_take_rules(self):
+        with serve() as cluster:
+            for point in ["metadata.session", "kafka.fetch.received", "kafka.fetch.answered", "kafka.produce.answered"]:
+                status, response = cluster.call("POST", "/v1/rules", {"point": point, "action": "observe"})
+                self.assertLess(status, 300, response)
 
     def test_histories_have_their_verdict(self):
         for file in stored("histories/*.jsonl"):

@@ -45,8 +45,8 @@ execute_process(COMMAND ${CMAKE_COMMAND} --build ${SCRATCH}/build --target ignor
                 OUTPUT_VARIABLE output ERROR_VARIABLE output)
 string(REGEX MATCHALL "unused-result" warnings "${output}")
 list(LENGTH warnings count)
-if(NOT count EQUAL 6)
-  message(FATAL_ERROR "each of the six ignored results should be a warning:\n${output}")
+if(NOT count EQUAL 5)
+  message(FATAL_ERROR "each of the five ignored results should be a warning:\n${output}")
 endif()
 set(catch2_options --order decl)  # Newer releases shuffle the tests.
 foreach(framework gtest catch2)

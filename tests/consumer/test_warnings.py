@@ -7,9 +7,7 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 COMPILERS = [shutil.which("g++"), shutil.which("clang++-19") or shutil.which("clang++")]
 PARTIAL_INITIALIZERS = """#include <wavetank/campaign.h>
-#include <wavetank/explore.h>
 const wavetank::Options kOptions{.brokers = 1, .tls = {.key_file = "key.pem"}, .topics = {{"orders", {3}}}};
-const wavetank::ExploreOptions kExplore{.cluster = kOptions};
 const wavetank::sim::Campaign kCampaign{.cluster = kOptions};
 """
 OWN_FUNCTIONS = """#include <wavetank/campaign.h>

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "tests/catch.h"
-#include "tests/rdkafka/twins.h"
 #include "tests/search/process/billing_check.h"
+#include "tests/search/process/twins.h"
 
 namespace convert_campaigns {
 namespace {
@@ -37,7 +37,7 @@ Converted convert(const std::string& recording, const std::string& flags, const 
   const std::string file = recording + ".textproto";
   const auto run = [&file](const std::string& arguments) {
     return std::system(
-               ("'" WT_PROGRAMS "/wavetank' " + arguments + " '" + file + "' >'" + file + ".log' 2>&1")
+               ("'" WT_SERVICES "/wavetank' " + arguments + " '" + file + "' >'" + file + ".log' 2>&1")
                    .c_str()) == 0;
   };
   // A scenario that admits to lacking a fault or a diagnosed problem must still have the same records.
@@ -86,7 +86,7 @@ Recorded record(sim::Campaign campaign, const Program& program, const std::vecto
 
 // Returns the shrunk scenario of the first run that fails.
 std::string convert_finding(const Program& program) {
-  const sim::Campaign campaign = twins::campaign();
+  const sim::Campaign campaign = billing_check::small_campaign();
   std::vector<sim::Fault> faults = campaign.faults(program);
   // The faults of the service itself, and then those of its requests, find these bugs soonest.
   std::ranges::stable_sort(
@@ -140,12 +140,12 @@ void convert_random_campaigns(std::uint64_t count, std::size_t most_partial) {
   for (const twins::Twin& twin : twins::kTwins) programs.push_back(twins::program(twin, true));
   std::vector<std::vector<sim::Fault>> faults(programs.size());
   std::ranges::transform(programs, faults.begin(),
-                         [](const Program& one) { return twins::campaign().faults(one); });
+                         [](const Program& one) { return billing_check::small_campaign().faults(one); });
   std::uint64_t reproduced = 0;
   std::vector<std::string> partial;
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
     const std::size_t which = seed % programs.size();
-    sim::Campaign campaign = twins::campaign();
+    sim::Campaign campaign = billing_check::small_campaign();
     campaign.cluster.seed = seed;
     const Recorded recorded = record(campaign, programs[which], sim::draw_faults(faults[which], seed, 4));
     const Converted converted = convert(recorded.path, "", recorded.invoices);
@@ -192,7 +192,7 @@ TEST_CASE("The finding of each sample service becomes a short scenario", "[sampl
   for (const std::string design : {"relay", "pool", "buffer", "transact"}) {
     SECTION(design) {
       convert_finding(
-          billing_check::Billing{{WT_PROGRAMS "/process_billing", design, "faulty"}, design == "transact"});
+          billing_check::Billing{{WT_SERVICES "/process_billing", design, "faulty"}, design == "transact"});
     }
   }
 }

@@ -436,9 +436,11 @@ class Services(Conversions):
         self.assertLess(small.count("step {"), whole.count("step {"))
 
     def test_shrinks_a_finding_of_explore(self):
+        signups = [{"topic": "signups", "key": name.lower(), "value": name} for name in ("Ada", "Bo", "Cy")]
+        (self.folder / "signups.jsonl").write_text("".join(json.dumps(signup) + "\n" for signup in signups))
         self.wavetank("explore", "--topic", "signups", "--topic", "greetings", "--repeats", "0", "--only",
-                      "kill before Produce greetings by rdkafka #2", "--", sys.executable, "-B",
-                      TESTS / "search/explore/greets_everybody.py", "buggy", code=5)
+                      "kill before Produce greetings by rdkafka #2", "--load", "signups.jsonl",
+                      "--service", f"{sys.executable} -B {TESTS}/search/explore/greeter.py buggy", code=5)
         self.assert_in_order(self.convert("found/lost.wtj", "--shrink", "lost"), "of signups is consumed", 'key: "bo"',
                              "poll {", "commit {", "remove_client", 'topic: "greetings" } expect { record: [] }')
 

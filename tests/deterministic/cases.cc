@@ -1,6 +1,5 @@
 // The cases that test_clusters.py runs under `wavetank test`. Some must fail.
 #include <wavetank/catch2.h>
-#include <wavetank/explore.h>
 #include <wavetank/process.h>
 #include <wavetank/rapidcheck.h>
 #include <wavetank/scenario.h>
@@ -92,7 +91,6 @@ TEST_CASE("campaigns", "[features]") {
   const sim::Result refused =
       campaign.run_with([](sim::Run& run) { const sim::Process tool(run, "tool", {"true"}); }, {});
   CHECK(refused.report().find("cannot run below 'wavetank test'") != std::string::npos);
-  CHECK_THROWS_AS(wavetank::explore([](wavetank::Cluster&) { return true; }), wavetank::Error);
 }
 
 TEST_CASE("stuck") {

@@ -67,7 +67,7 @@ class Command(Inside):
                                   (["--jobs", "2", "--", "true"], 2, "--seeds"),
                                   (["--debugger=gdb", "--", "sh", "-c", ":"], 0, "--debugger had no effect"),
                                   (["--", "no-such-tool"], 127, "not on PATH"),
-                                  (["--", PROGRAM, "explore", "--", "true"], 2, "A search cannot run below"),
+                                  (["--", PROGRAM, "explore", "--service", "true"], 2, "A search cannot run below"),
                                   (["--", "sh", "-c", "mkfifo pipe; cat pipe"], 125, "without 'wavetank test'"),
                                   (["--", PROGRAM, "test", "--seed", "2", "--", "true"], 0, "has no effect")):
             self.assertIn(text, self.outside(PROGRAM, "test", *words, code=code).stderr)

@@ -51,7 +51,7 @@ class Site(unittest.TestCase):
         tabs = self.page.run("[...document.querySelectorAll('.md-tabs a')].map(tab => tab.text.trim())")
         playground = ["Playground"] if (SITE / "playground.html").exists() else []
         self.assertEqual(["Start", "Embed in a unit test", "Replay", "Fault campaigns", "More ways to test",
-                          "What is simulated", "Reference", "Development", "Older features", *playground], tabs)
+                          "What is simulated", "Reference", "Development", *playground], tabs)
 
     def test_no_sample_is_cut_off(self):
         for width in (420, 1366):

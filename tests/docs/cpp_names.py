@@ -15,8 +15,8 @@ PAGES = pathlib.Path(sys.argv.pop(1), "reference/cpp")
 SCOPES = ("NamespaceDecl", "CXXRecordDecl", "EnumDecl")
 NAMED = (*SCOPES[1:], "FunctionDecl", "CXXMethodDecl", "FieldDecl", "VarDecl", "EnumConstantDecl", "TypeAliasDecl",
          "TypedefDecl", "FunctionTemplateDecl", "ClassTemplateDecl", "TypeAliasTemplateDecl", "VarTemplateDecl")
-# These serve the compiler and the library. The pages mention `get` and `for_each_field` once for all structs.
-WITHOUT_ENTRY = re.compile(r".*::(operator=|get)|api::.*::for_each_field|WAVETANK_(API|DETAIL_\w+)")
+# These serve the compiler and the library. The pages mention `for_each_field` once for all structs.
+WITHOUT_ENTRY = re.compile(r".*::operator=|api::.*::for_each_field|WAVETANK_(API|DETAIL_\w+)")
 
 
 def declarations(prefix, headers):
@@ -64,11 +64,6 @@ class Reference(unittest.TestCase):
         self.assertLess({"Cluster::tls_ca_file", "Clock::frozen", "sim::Run::Record::key", "api::Client::reset",
                          "GoogleTestTimeline", "wt_free", "WAVETANK_SCENARIOS"}, names)
         self.assertEqual([], sorted(name for name in names - entries("*.html") if not WITHOUT_ENTRY.fullmatch(name)))
-
-    def test_aliases_and_layers_stand_apart(self):
-        self.assertLess({"Cluster::bootstrap", "Cluster::story", "WAVETANK_COMPAT"}, entries("older.html"))
-        self.assertEqual(set(), entries("older.html") & entries("cluster.html"))
-        self.assertIn("Cluster::timeline", entries("cluster.html"))
 
     def test_pages_read_as_the_headers_do(self):
         text = {name: html.unescape(re.sub(r"<[^>]+>", "", (PAGES / f"{name}.html").read_text(encoding="utf-8")))

@@ -3,10 +3,6 @@
 if(TARGET wt_embed AND TARGET PkgConfig::rdkafka)
   add_executable(readme_samples campaign_test.cc features_test.cc fencing_test.cc orders_test.cc)
   target_link_libraries(readme_samples PRIVATE wt_embed wt_catch PkgConfig::rdkafka)
-  if(TARGET wavetank::rdkafka)  # Only then are the services of tests/rdkafka built.
-    target_sources(readme_samples PRIVATE explore_test.cc)
-    target_link_libraries(readme_samples PRIVATE rdkafka_services)
-  endif()
   add_test(NAME readme.samples COMMAND readme_samples)
   set_tests_properties(readme.samples PROPERTIES LABELS "readme;pages;needs:readme_samples" TIMEOUT 900)
 endif()

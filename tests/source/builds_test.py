@@ -18,7 +18,7 @@ MOST_BUILDS_OF_A_PUSH = 12
 # The configurations that a command compiles. The first pattern that matches counts.
 BUILDS = {
     r"\./dev (lint|docs)\b": "",
-    r"python3 -B (tests/docs/examples|tests/compat/released_programs|tools/ci/hashes)\.py": "",
+    r"python3 -B (tests/docs/examples|tools/ci/hashes)\.py": "",
     r"\./dev (?:test|build) (asan|gcc|release)\b": r"\1",
     r"\./dev test -L '\^packages\$'": "dev fetch_content",
     r"\./dev (test|build|interop|conformance)\b": "dev",

@@ -42,8 +42,7 @@ class Gate(Scratch):
         super().setUp()
         for folder in (".ci", "tools/ci"):
             shutil.copytree(ROOT / folder, self.root / folder)
-        for name in ("sim/a.cc", "tests/docs/examples.py", "tests/compat/released_programs.py",
-                     "tests/install/follow.py"):
+        for name in ("sim/a.cc", "tests/docs/examples.py", "tests/install/follow.py"):
             self.write(name)
         for tool in ("dpkg-query", "cmake", "go", "node", "javac"):
             self.write(f"build/{tool}", "#!/bin/sh\n")

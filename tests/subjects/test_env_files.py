@@ -15,9 +15,6 @@ class EnvFiles(ProgramTest):
             self.serve_config("KAFKA_NODE_ID=7", *lines, flags=["--strict"])
         return http("GET", self.ready["control"] + "/v1/status")[1]["cluster_id"]
 
-    def doubts(self):
-        return "".join(line for line in self.log().splitlines() if "than in Wavetank 0.7.0" not in line)
-
     def start(self, name, text, code=0):
         (self.folder / name).write_text(text)
         return self.wavetank("serve", "--config", name, "--ready-file", "ready", "--", "true", code=code)
@@ -38,54 +35,7 @@ class EnvFiles(ProgramTest):
             ('"password="#b";"', 'password="#b";'),
         ):
             with self.subTest(written):
-                self.assertEqual((value, ""), (self.cluster_id(f"CLUSTER_ID={written}"), self.doubts()))
-
-    def test_a_value_that_version_0_7_read_otherwise_is_named(self):
-        for written, is_named in (
-            ("secret$OUTER", True),
-            ('"${NONE:-secret}"', True),
-            ('"secret" # or "east"', True),
-            ('"secret\nlines"', True),
-            ("'secret$OUTER'", False),
-            (r"secret\$OUTER", False),
-            ('"secret"', False),
-            ("secret  # c", False),
-        ):
-            with self.subTest(written):
-                self.cluster_id(f"CLUSTER_ID={written}")
-                self.assertEqual(is_named, "broker.conf:2: CLUSTER_ID is read as in Compose" in self.log())
-                self.assertNotIn("secret", self.log())
-
-    def test_only_a_setting_that_meant_something_else_in_version_0_7_is_named(self):
-        for text, names in (
-            # That version refused these.
-            ("KAFKA_NUM_PARTITIONS=${NONE:-3}\nKAFKA_AUTO_CREATE_TOPICS_ENABLE=${NONE:-false}", []),
-            ("PULSAR_PREFIX_brokerDeduplicationEnabled=${NONE:-true}", []),
-            ("DATA=C:\\users\nCLUSTER_ID=${NONE:-a}", []),
-            ("KAFKA_NUM_PARTITIONS=${NONE:-3}\nCLUSTER_ID=${NONE:-a}", ["CLUSTER_ID"]),
-            ("REGION=${NONE:-a}\nPULSAR_MEM=$REGION\nCLUSTER_ID=$REGION", ["CLUSTER_ID"]),
-            ("superUserRoles=${NONE:-a}\nunknown=${NONE:-a}", ["superUserRoles"]),
-            ("KAFKA_CLIENT_PASSWORDS=pa$KAFKA_NODE_ID", ["KAFKA_CLIENT_PASSWORDS"]),
-            ("CLUSTER_ID=${NONE}\nKAFKA_BROKER_RACK=a$$b", []),
-            # A backslash swallowed the next line, and a quote did not.
-            ("DATA=C:\\kafka\\\nCLUSTER_ID=west", ["CLUSTER_ID"]),
-            ("broker.rack=a\\\nCLUSTER_ID=west", ["broker.rack", "CLUSTER_ID"]),
-            ('TEXT="a\nKAFKA_NUM_PARTITIONS=2\n"', ["KAFKA_NUM_PARTITIONS"]),
-            ("CLUSTER_ID=a\\\n  b", []),
-        ):
-            with self.subTest(text):
-                said = self.start("a.env", f"KAFKA_NODE_ID=1\n{text}\n")
-                self.assertEqual(names, re.findall(r"(\S+) is read as in Compose", said))
-
-    def test_a_file_that_version_0_7_took_for_a_broker_conf_is_named(self):
-        for text, is_named in (
-            ("export brokerDeduplicationEnabled=true", True),
-            ("PULSAR_PREFIX_brokerDeduplicationEnabled=true", False),
-            ("brokerDeduplicationEnabled=true", False),
-            ("DATA=C:\\kafka\\\nCLUSTER_ID=west", True),
-        ):
-            with self.subTest(text):
-                self.assertEqual(is_named, "0.7.0 took it for a broker.conf" in self.start("a", text))
+                self.assertEqual((value, ""), (self.cluster_id(f"CLUSTER_ID={written}"), self.log()))
 
     def test_a_path_of_windows_is_refused_only_in_a_properties_file(self):
         for written, value in (

@@ -321,7 +321,7 @@ test('what needs Linux is refused with the reason', async t => {
     assert.match(help, new RegExp(`^  ${name} +Needs the native program`, 'm'));
     assert.doesNotMatch(help, new RegExp(`wavetank ${name}`));
   }
-  for (const words of [...nativeOnly.map(name => [name]), ['test', '--', 'true'], ['serve', '--skip-idle', '--', 'true']]) {
+  for (const words of [...nativeOnly.map(name => [name]), ['test', '--', 'true']]) {
     const {status, stderr} = wasm(...words);
     assert.equal(status, 2);
     assert.match(stderr, /needs the native program for Linux, because/);

@@ -43,7 +43,6 @@ _SIMULATION = r"^(scenario|conformance|fuzz|sanitizers)\."
 _PACKAGES = ("./dev package --quick",)
 _BUILD_ROOT = '"${WT_BUILD_ROOT:-build}"'
 _PROGRAM = f"{_BUILD_ROOT}/dev/bin/wavetank"
-_RELEASED = "python3 -B tests/compat/released_programs.py"
 _IN_MODULE = "--against sockets --program node \"$(printf '%s\\n' dist/wavetank-*-wasm | sort -V | tail -n 1)/main.js\""
 
 PARTS = {
@@ -53,7 +52,7 @@ PARTS = {
     "sweeps": Part("Sweeps, fixed seeds, fuzz corpora and long test cases", (_tests("sweeps"),), ignores=_NOT_BUILT,
                    reads=("tests/conformance/differences.md",)),
     "searches": Part("Whole searches and campaigns on services", (_tests("searches"),), ignores=_NOT_BUILT),
-    "runtimes": Part("Languages and servers in virtual time, and the shared clock", (_tests("runtimes"),),
+    "runtimes": Part("Languages and servers in virtual time", (_tests("runtimes"),),
                      setup="./dev setup && ./dev setup extended", reads=("docs/reference/processes.md",)),
     "compilers": Part("Every target with clang, and equal trace hashes with g++", ("./dev build", "./dev hashes"),
                       ignores=_NOT_BUILT),
@@ -74,10 +73,6 @@ PARTS = {
     "pages": Part("The site, the live page, the README, the tutorials and the examples",
                   ("./dev docs --check", _tests("pages"), "python3 -B tests/docs/examples.py --all"),
                   preparations=_PACKAGES, ignores=_CATCH_TESTS),
-    "releases": Part("The tests and samples of every release", (f"{_RELEASED} --except examples",),
-                     preparations=_PACKAGES, reads=("docs/reference/releases.md",)),
-    "released-examples": Part("The examples of every release", (f"{_RELEASED} examples",),
-                              preparations=_PACKAGES, reads=("docs/reference/releases.md",)),
     "optimised": Part("The packages that users get, with their own checks and the development build's trace hashes",
                       (f"WT_REFERENCE={_PROGRAM} ./dev package --check",),
                       preparations=("./dev build dev wavetank",), ignores=_CATCH_TESTS),
@@ -109,7 +104,7 @@ PARTS = {
 # The parts that need the same builds. The workflow runs each group on one machine, and `--full` keeps this order.
 PUSH_GROUPS = {
     "merge": ("merge",),
-    "dev": ("sweeps", "searches", "runtimes", "seccomp", "real-bugs", "packages", "pages", "releases", "wasm"),
+    "dev": ("sweeps", "searches", "runtimes", "seccomp", "real-bugs", "packages", "pages", "wasm"),
     "sanitizers": ("sanitize-sim", "sanitize-units", "sanitize-explore", "sanitize-harness", "compilers", "replays",
                    "clients", "more-clients"),
     "optimised": ("release-preset", "optimised"),
@@ -117,5 +112,5 @@ PUSH_GROUPS = {
     "lint": ("lint",),
 }
 # The workflow runs these only weekly and for a release.
-WEEKLY_GROUPS = {name: (name,) for name in ("released-examples", "toolchain", "debian-13", "windows", "macos", "arm")}
+WEEKLY_GROUPS = {name: (name,) for name in ("toolchain", "debian-13", "windows", "macos", "arm")}
 GROUPS = PUSH_GROUPS | WEEKLY_GROUPS

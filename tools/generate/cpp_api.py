@@ -5,10 +5,6 @@ from model import NOTICE, Api, Command, Struct, Type, comment
 
 SCALARS = {"bool": "bool", "int32": "std::int32_t", "int64": "std::int64_t", "decimal": "double",
            "string": "std::string", "loose": "std::string", "json": "Json"}
-# These structs have gained members since their release, when they had so many (wavetank/bindings.h).
-RELEASED_MEMBERS = {"AddClientRequest": 7,
-                    "BrokerState": 4, "DumpRequest": 3, "KafkaProducer": 6, "LoadRequest": 6, "LoggedRequest": 13,
-                    "PulsarProducer": 6, "PulsarRequestRequest": 5, "SendRequest": 7}
 
 HEAD = f"""// {NOTICE}
 //
@@ -19,14 +15,11 @@ HEAD = f"""// {NOTICE}
 #pragma once
 
 #include "wavetank/api_values.h"
-#include "wavetank/bindings.h"
 
 // clang-format off
 namespace wavetank {{
 inline namespace v1 {{
-namespace api {{
-
-using v1::get;"""
+namespace api {{"""
 
 CLIENT = """
 // Each method runs one command, and throws Error when the cluster rejects it. The cluster must outlive the client.
@@ -43,18 +36,7 @@ TAIL = """
 }  // namespace v1
 }  // namespace wavetank
 // clang-format on
-
-#include "wavetank/compat/api.h"
 """
-
-COMPAT_HEAD = f"""// {NOTICE}
-//
-// The part of wavetank/api.h that keeps programs of earlier releases compiling. Only that header includes it.
-#pragma once
-
-#include "wavetank/api.h"  // NOLINT(misc-header-include-cycle): the linter compiles this header by itself.
-
-// clang-format off"""
 
 
 def _type_name(value: Type, optional: bool = False) -> str:
@@ -86,18 +68,7 @@ def _method(command: Command) -> list[str]:
             f"    return {call};", "  }"]
 
 
-def _binding(struct: Struct) -> str:
-    name = f"wavetank::api::{struct.name}"
-    members = "".join(f",\n    &{name}::{field.name}" for field in struct.fields[:RELEASED_MEMBERS[struct.name]])
-    return f"WAVETANK_BIND_ONLY({name}{members});"
-
-
 def render(api: Api) -> str:
     types = [line for struct in api.requests + api.responses for line in _struct(struct)]
     methods = [line for command in api.commands for line in _method(command)]
     return "\n".join([HEAD, *types, CLIENT, *methods, TAIL])
-
-
-def render_compat(api: Api) -> str:
-    bindings = [_binding(struct) for struct in api.requests + api.responses if struct.name in RELEASED_MEMBERS]
-    return "\n".join([COMPAT_HEAD, *bindings, "// clang-format on", ""])

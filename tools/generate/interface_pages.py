@@ -60,7 +60,7 @@ def render_options(root: pathlib.Path) -> str:
     java = _matches(r"^(?:  /\*\*.*\*/\n)?  public (?:static )?WavetankCluster \w+\(.*\)", root / JAVA)
     go = _matches(r"^(?://.*\n)*func [A-Z]\w*\(.*?\) Option\b", *sorted(root.glob("packages/go/*.go")))
     python = (ast.get_docstring(_python_fixture(root)) or "").partition("\n\n")[2]
-    cpp = _block(root / "include/wavetank/types.h", "struct Options").replace("\n  WAVETANK_DETAIL_MEMBER_GET\n", "")
+    cpp = _block(root / "include/wavetank/types.h", "struct Options")
     return _page("Options", "These are the options of a cluster in each language. Their defaults are those of "
                  "[`wavetank serve`](cli.md#wavetank-serve), whose other flags the fixtures take as `arguments`.",
                  [_section("C++", "cpp", cpp),

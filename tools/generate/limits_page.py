@@ -54,9 +54,7 @@ LIMITS = {
     "Campaigns": [
         ("Calls during which no time passes", "harness/campaign/campaign_run.cc", "kMostCallsAtOnce",
          "`liveness.program`"),
-        ("Requests in a run with `wavetank::rdkafka`", "harness/frozen/rdkafka/scheduler.cc", "kMaxRequests",
-         "The run fails."),
-        ("Starts of one service in such a run", "harness/process/services/succession.h", "kMaxStarts",
+        ("Starts of one service in a run", "harness/process/services/succession.h", "kMaxStarts",
          "The run fails."),
     ],
     "Pulsar": [

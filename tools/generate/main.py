@@ -49,7 +49,6 @@ def generated_files(document: Schema, points: Schema) -> dict[str, str]:
     return {
         "harness/replay/scenario/scenario.proto": scenario_schema.render(simulated),
         "include/wavetank/api.h": cpp_api.render(simulated),
-        "include/wavetank/compat/api.h": cpp_api.render_compat(simulated),
         "packages/go/api/api.go": go_api.render(api),
         "packages/java/src/main/java/wavetank/Api.java": java_api.render(api),
         "packages/node/api.d.ts": node_api.render_declarations(api),

@@ -12,7 +12,7 @@ from collections import defaultdict
 # The title, the name of the code block and the sources of each language, in the order of the tabs.
 LANGUAGES = (
     ("C++", "cpp", ("examples/cpp-*/*.cc", "examples/tutorial/*.cc", "examples/tutorial/*.h", "tests/readme/*.cc",
-                    "tests/rdkafka/samples_test.cc", "tests/search/process/sample_test.cc")),
+                    "tests/search/process/sample_test.cc")),
     ("Python", "python", ("examples/python/*.py", "examples/tutorial-python/*.py",
                           "packages/python/tests/test_samples.py")),
     ("Java", "java", ("examples/java-spring/src/test/java/shop/*.java",

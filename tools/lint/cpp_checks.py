@@ -62,14 +62,14 @@ def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
     """Returns units with the sources of one library or test program each. Other sources are grouped by folder."""
     targets = {entry.get("file"): found[1] for entry in _compile_commands(workspace)
                if (found := _TARGET.search(entry["command"])) and re.fullmatch(r"wt_\w+|\w+_tests", found[1])}
-    groups: dict[tuple[object, bool, bool], list[list[str]]] = {}
+    groups: dict[tuple[object, bool], list[list[str]]] = {}
     for path in sources:
         folders = Path(path).parent.relative_to(workspace.root).parts
         # Fuzz targets have helpers of the same names, so their common unit would be split once for each of them.
         is_apart = folders[:2] == ("tests", "fuzz") or bool(_target_flags(path))
         home = targets.get(path) or (folders if is_apart else folders[:2])
-        # GoogleTest's macros have the same names as Catch2's, and WAVETANK_COMPAT changes the public headers.
-        units = groups.setdefault((home, "gtest.h>" in _text(path), "#define WAVETANK_COMPAT" in _text(path)), [])
+        # GoogleTest's macros have the same names as Catch2's.
+        units = groups.setdefault((home, "gtest.h>" in _text(path)), [])
         if not units or sum(map(os.path.getsize, [*units[-1], path])) > _MAX_UNIT_BYTES:
             units.append([])
         units[-1].append(path)

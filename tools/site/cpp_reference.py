@@ -9,27 +9,16 @@ from cpp_entries import HEADERS, Entry, read_entries
 from doxygen_filter import GROUP, text_of
 
 FOLDER = "reference/cpp"
-OLDER = "older.h"  # No header has this name. Its page gathers the aliases and the layers for older programs.
-OLDER_HEADERS = ("explore.h", "rdkafka.h")
 FIRST_HEADERS = ("cluster.h", "types.h", "incidents.h", "campaign.h", "scenario.h", "process.h", "peers.h", "api.h")
-# Programs get the names of these headers by including another. Those of compat/ belong to their namesakes.
-PAGE_OF_HEADER = {"printing.h": "types.h", "api_values.h": "api.h", "bindings.h": OLDER, "bound_members.h": OLDER}
-OLDER_NAMES = re.compile(r"WAVETANK_COMPAT|(\w+::)?kPrintsItself")
-ALIASES_GROUP = "the names that the Python package has"
-OLDER_INTRODUCTION = """# Aliases and layers for older programs
-
-A new program needs none of these. [Releases](../releases.md) says what they keep working, and
-[the choice of classes](../cpp-classes.md) what each alias of `Cluster` stands for. A struct that has gained
-members since its release also has a member `get`, which serves structured bindings.
-"""
+# Programs get the names of these headers by including another.
+PAGE_OF_HEADER = {"printing.h": "types.h", "api_values.h": "api.h"}
 # Every struct of api.h has this function, so its page names it once.
 VISITOR = "for_each_field"
 
 
 def page_of(header: str) -> str:
     """Returns the place in the site's sources of the page that has the names of this header."""
-    name = header.removeprefix("compat/")
-    return f"{FOLDER}/{PAGE_OF_HEADER.get(name, name).removesuffix('.h')}.md"
+    return f"{FOLDER}/{PAGE_OF_HEADER.get(header, header).removesuffix('.h')}.md"
 
 
 def prose(comment: str) -> str:
@@ -87,8 +76,6 @@ def members_of(owner: Entry, level: int) -> Iterator[str]:
 
 
 def introduction(header: str) -> str:
-    if header == OLDER:
-        return OLDER_INTRODUCTION
     comment = text_of((HEADERS / header).read_text(encoding="utf-8").partition("#pragma once")[0].rstrip())
     comment = re.sub(r"\ACode generated .*\n+", "", comment)
     visitor = f" Each struct also has `{VISITOR}`, which the library uses to convert it." if header == "api.h" else ""
@@ -98,15 +85,9 @@ def introduction(header: str) -> str:
 
 def entries_by_header() -> dict[str, list[Entry]]:
     headers: dict[str, list[Entry]] = {header: [] for header in FIRST_HEADERS}
-    for entry in sorted(read_entries(), key=lambda entry: "/" in entry.header or entry.header in PAGE_OF_HEADER):
-        header = entry.header.removeprefix("compat/")
-        header = OLDER if OLDER_NAMES.fullmatch(entry.name) else PAGE_OF_HEADER.get(header, header)
-        if entry.name == "Cluster":
-            aliases = [member for member in entry.members if group_of(member).startswith(ALIASES_GROUP)]
-            entry.members = [member for member in entry.members if member not in aliases]
-            headers.setdefault(OLDER, []).extend(aliases)
+    for entry in sorted(read_entries(), key=lambda entry: entry.header in PAGE_OF_HEADER):
         if entry.name not in ("WAVETANK_API", "WT_API"):
-            headers.setdefault(header, []).append(entry)
+            headers.setdefault(PAGE_OF_HEADER.get(entry.header, entry.header), []).append(entry)
     return headers
 
 
@@ -115,7 +96,4 @@ def render() -> tuple[dict[str, str], str]:
     headers = entries_by_header()
     pages = {page_of(header): "\n\n".join(filter(None, [introduction(header), *sections(entries, 2)])) + "\n"
              for header, entries in headers.items()}
-    present = "".join(f"    - {header}: {page_of(header)}\n" for header in headers
-                      if header not in (OLDER, *OLDER_HEADERS))
-    older = "".join(f"        - {header}: {page_of(header)}\n" for header in OLDER_HEADERS)
-    return pages, f"- C++ reference:\n{present}    - For older programs:\n{older}        - Aliases: {page_of(OLDER)}\n"
+    return pages, "- C++ reference:\n" + "".join(f"    - {header}: {page_of(header)}\n" for header in headers)

@@ -102,6 +102,7 @@ nav:
   - Reference:
       - Glossary: reference/glossary.md
       - Supported systems: reference/systems.md
+      - WebAssembly: reference/wasm.md
       - Which C++ class to use: reference/cpp-classes.md
       - Controlling a cluster:
           - Fixtures: reference/fixtures.md
@@ -146,10 +147,3 @@ nav:
       - Design reasons: development/design-reasons.md
       - Contributing: development/contributing.md
       - Benchmarks: development/benchmarks.md
-  - Older features:
-      - Searching in real time: reference/real-time.md
-      - Tests that start their own search: reference/own-search.md
-      - Skipping idle time: reference/skip-idle.md
-      - WebAssembly: reference/wasm.md
-      - The librdkafka model: reference/rdkafka.md
-      - WAVETANK_COMPAT: reference/compat.md

@@ -279,7 +279,7 @@ struct Peers::State {
 };
 
 Peers::Peers(Run& run, const PeerOptions& options) {
-  auto* const port = static_cast<detail::RunPort*>(detail::current_port());
+  detail::RunPort* const port = detail::RunPort::current();
   if (port == nullptr || &port->run_impl().cluster() != &run.cluster())
     throw Error(ErrorCode::invalid_argument,
                 "Peers must be made by the function of their run, on its thread.");

@@ -61,7 +61,6 @@ void SupervisedProcesses::add_to(search::History& history) {
     for (const auto& [start, end_ns] : instance.waits)
       process.waits.push_back(
           {start.first - run_.epoch_ns(), end_ns == wt::kNever_ns ? end_ns : end_ns - run_.epoch_ns()});
-    ++history.service_starts;
     if (instance.number > 1)
       history.changes.push_back({instance.started_ns - run_.epoch_ns(), Change::Kind::started, pid});
     if (instance.ended_ns != wt::kNever_ns)

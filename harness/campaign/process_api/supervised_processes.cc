@@ -55,11 +55,11 @@ SupervisedProcesses::SupervisedProcesses(RunImpl& run)
   if (run.pace()) supervisor_->length().set_pace(*run.pace());
 }
 
-void SupervisedProcesses::on_signal(std::uint64_t connection, detail::PortUser::Signal signal, bool restart) {
-  using Signal = detail::PortUser::Signal;
-  if (signal == Signal::kill) supervisor_->kill_client(connection, restart);
-  if (signal == Signal::pause) supervisor_->hold_client(connection, restart);
-  if (signal == Signal::resume) supervisor_->release_client(connection);
+void SupervisedProcesses::on_signal(const wt::FaultNotice& notice) {
+  using Kind = wt::FaultNotice::Kind;
+  if (notice.kind == Kind::kill) supervisor_->kill_client(notice.connection, notice.restart);
+  if (notice.kind == Kind::pause) supervisor_->hold_client(notice.connection, notice.restart);
+  if (notice.kind == Kind::resume) supervisor_->release_client(notice.connection);
 }
 
 void SupervisedProcesses::crash(int pid) {
@@ -93,7 +93,7 @@ void SupervisedProcesses::take_steps() {
     watch_starts();
 }
 
-// As in real time, a successor need not wait for the session of an instance that has ended or is a zombie.
+// A successor need not wait for the session of an instance that has ended or is a zombie.
 void SupervisedProcesses::expire_departed() {
   const auto tell = [this](const json::object& command) { run_.cluster().execute(json::serialize(command)); };
   for (const Instance& instance : supervisor_->instances()) {

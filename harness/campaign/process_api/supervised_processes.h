@@ -41,7 +41,7 @@ class SupervisedProcesses final : public RunProcesses {
   void on_closed(std::uint64_t connection, bool is_reset) override {
     supervisor_->network().on_closed(connection, is_reset);
   }
-  void on_signal(std::uint64_t connection, detail::PortUser::Signal signal, bool restart) override;
+  void on_signal(const wt::FaultNotice& notice) override;
   void on_hit(std::uint64_t connection) override { supervisor_->on_rule_hit(connection); }
   void on_write(std::uint64_t connection) override {
     owners_.try_emplace(connection, supervisor_->network().owner_of(connection));

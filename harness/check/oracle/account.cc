@@ -57,7 +57,6 @@ Account::Account(const Baseline& usual, const History& run, const FaultFacts& fa
       output.compare_periodic(rows, history, disturbance_of(*this), differences);
     for (const Row& row : rows) {
       if (output.is_periodic(row)) continue;
-      ++progress.events;
       if (row.record->request)
         progress.idle_ns =
             std::min(progress.idle_ns, history.end_ns - history.requests[*row.record->request].time_ns);

@@ -18,11 +18,11 @@
 namespace wt::harness::oracle {
 namespace {
 
-// Returns the main processes of the service's or the test's clients that read or write the topic.
+// Returns the processes of the service's or the test's clients that read or write the topic.
 std::set<int> users_of(const Baseline& baseline, const std::string& topic, bool service, bool writes) {
   std::set<int> users;
   for (const Activity& one : baseline.roles.activities) {
-    if (one.topic == topic && one.service == service && one.writes == writes) users.insert(one.main_pid);
+    if (one.topic == topic && one.service == service && one.writes == writes) users.insert(one.pid);
   }
   return users;
 }
@@ -83,8 +83,7 @@ void learn_outputs(Baseline& baseline) {
   for (const std::string& topic : topics) learn_output(topic, baseline);
   // A retry topic is the only evidence unless something else shows what became of its records.
   const bool shows_effects =
-      baseline.time == TimeKind::real || baseline.check ||
-      std::ranges::any_of(baseline.outputs, [&baseline](const auto& one) {
+      baseline.check || std::ranges::any_of(baseline.outputs, [&baseline](const auto& one) {
         return one.second->has_counted_records() && !baseline.is_retry_topic(one.first);
       });
   for (auto& [topic, input] : baseline.inputs) {
@@ -167,7 +166,7 @@ void describe_output(const std::string& topic, const ExpectedOutput& output, Bas
       by_chance.push_back(printable(path));
   }
   if (!masks.empty()) baseline.mask_lines.push_back(topic + ": " + absl::StrJoin(masks, ", "));
-  if (!by_chance.empty() && (baseline.time == TimeKind::real || !baseline.writes->have_one_order))
+  if (!by_chance.empty() && !baseline.writes->have_one_order)
     baseline.limits.push_back("The runs without faults had no fixed schedule, so the masks on " +
                               absl::StrJoin(by_chance, ", ") + " in " + topic +
                               " may hide data that depends on it.");
@@ -223,11 +222,8 @@ void learn_pace(const History& history, Baseline& baseline) {
     if (sides.is_service(history.requests[delivery.request], delivery.at.topic))
       deliveries.insert(delivery.time_ns);
   }
-  std::map<int, TimeNs> starts;
-  for (const ClientRequest& request : history.requests) starts.try_emplace(request.pid, request.time_ns);
   std::optional<TimeNs> last_ns;
   for (const ClientRequest* step : steps_of(baseline, history)) {
-    baseline.start_ns = std::max(baseline.start_ns, starts[step->pid]);
     const auto later = deliveries.upper_bound(step->time_ns);
     if (later == deliveries.begin() || (!step->writes() && baseline.commits_late)) continue;
     if (!last_ns) baseline.reaction_ns = step->time_ns - *deliveries.begin();
@@ -245,38 +241,21 @@ void learn_limits(Baseline& baseline) {
         {Doubt::Kind::nothing_compared, "",
          "The service writes no topic that can be compared, and there is no check, so nothing "
          "can notice a loss."});
-  if (is_unobserved && baseline.time == TimeKind::real && !baseline.inputs.empty())
-    limits.emplace(
-        limits.begin(),
-        "The service writes no topic that can be compared, so only the test can notice a loss. See --check.");
-  for (const auto& [process, obstacle] : baseline.roles.unkillable) {
+  for (const std::string& process : baseline.roles.unkillable) {
     limits.push_back("Kills and pauses are left out for " +
-                     (process.empty() ? "a process that the command did not start" : process) + ", because " +
-                     obstacle + ". See --service.");
+                     (process.empty() ? "a simulated client" : process) +
+                     ", because it also belongs to the test.");
   }
   if (baseline.check && baseline.check->text.empty())
     limits.emplace_back("The check prints nothing without faults.");
-  bool commits = false;
   for (const auto& [topic, input] : baseline.inputs) {
-    commits = commits || input.is_committed;
-    if (!input.is_read_in_group || input.is_committed || input.received == 0) continue;
-    if (baseline.time == TimeKind::simulated) {
+    if (input.is_read_in_group && !input.is_committed && input.received > 0)
       limits.push_back(
           "The service never commits " + topic +
           ", so each restart repeats or skips the whole topic, unless it keeps its own offsets.");
-      continue;
-    }
-    limits.push_back("The service did not commit " + topic +
-                     " before the test ended, so no fault is aimed at its commits. If it commits "
-                     "automatically, lower auto.commit.interval.ms in the test.");
   }
-  if (baseline.time == TimeKind::real && baseline.commits_late && baseline.outputs.empty() && commits)
-    limits.emplace_back(
-        "The service commits only after all its work, so no kill shows a commit that overtakes it. Lower "
-        "auto.commit.interval.ms in the test, or see --virtual-time.");
   if (!baseline.roles.guess.empty())
-    limits.push_back("The roles are a guess: " + baseline.roles.guess +
-                     ". See --service, --spare and --target.");
+    limits.push_back("The roles are a guess: " + baseline.roles.guess + ". See --spare and --target.");
   if (baseline.outputs.empty()) return;
   if (!baseline.has_order)
     limits.emplace_back(
@@ -323,10 +302,9 @@ void learn_output(const std::string& topic, Baseline& baseline) {
         std::make_shared<ExpectedOutput>(std::move(promise), *baseline.writes, baseline.has_order);
 }
 
-Baseline measure(BaselineRuns runs, Promises promises, const RoleOverrides& overrides, TimeKind time) {
+Baseline measure(BaselineRuns runs, Promises promises, const RoleOverrides& overrides) {
   Baseline baseline;
   baseline.promises = std::move(promises);
-  baseline.time = time;
   const auto measured = std::make_shared<BaselineRuns>(std::move(runs));
   baseline.runs = measured;
   learn_topic_names(baseline.first(),
@@ -374,9 +352,9 @@ Baseline measure(BaselineRuns runs, Promises promises, const RoleOverrides& over
   return baseline;
 }
 
-StatusOr<std::vector<std::string>> unmatched_promises(std::span<const Baseline> baselines) {
+StatusOr<std::vector<std::string>> unmatched_promises(const Baseline& baseline) {
   std::vector<std::string> warnings;
-  for (const Promise& promise : baselines.empty() ? std::vector<Promise>() : baselines.front().promises.all) {
+  for (const Promise& promise : baseline.promises.all) {
     bool has_topic = promise.topic == "*";
     bool has_output = false;
     std::set<std::string> paths;
@@ -385,15 +363,13 @@ StatusOr<std::vector<std::string>> unmatched_promises(std::span<const Baseline> 
       parts.insert(parts.end(), names->begin(), names->end());
     Cuts cuts;
     for (const std::string& name : parts) add_cut_for(name, cuts);
-    for (const Baseline& baseline : baselines) {
-      const auto covers = [&promise](const std::string& topic) { return promise.covers(topic); };
-      has_topic |= std::ranges::any_of(baseline.fixed_topics, covers) ||
-                   std::ranges::any_of(baseline.topic_patterns, covers);
-      for (const auto& [topic, records] : baseline.writes->runs.front().by_service) {
-        for (const WrittenRecord* record : covers(topic) ? records : Records()) {
-          has_output = true;
-          for (const Part& part : cut_parts(leaves_of(*record), cuts)) paths.insert(part.path);
-        }
+    const auto covers = [&promise](const std::string& topic) { return promise.covers(topic); };
+    has_topic |= std::ranges::any_of(baseline.fixed_topics, covers) ||
+                 std::ranges::any_of(baseline.topic_patterns, covers);
+    for (const auto& [topic, records] : baseline.writes->runs.front().by_service) {
+      for (const WrittenRecord* record : covers(topic) ? records : Records()) {
+        has_output = true;
+        for (const Part& part : cut_parts(leaves_of(*record), cuts)) paths.insert(part.path);
       }
     }
     // A wrong value may be in a topic that is written only after a fault.
@@ -411,7 +387,7 @@ StatusOr<std::vector<std::string>> unmatched_promises(std::span<const Baseline> 
         unmatched = "no part " + printable(name);
     }
     if (has_topic && (promise.exactly_once || promise.clean_handover) && !has_output) unmatched = "no output";
-    if (promise.exactly_once && baselines.front().promises.allows(VerdictKind::duplicate, promise.topic))
+    if (promise.exactly_once && baseline.promises.allows(VerdictKind::duplicate, promise.topic))
       warnings.push_back(printable(promise.text()) + " has no effect, because duplicates are allowed there.");
     if (!unmatched.empty() && promise.option.empty())
       warnings.push_back(

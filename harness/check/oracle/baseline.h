@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -31,15 +30,12 @@ struct BaselineRuns {
   std::vector<const Observation*> all() const;
 };
 
-// In real time, a test judges each run too.
-enum class TimeKind : std::uint8_t { real, simulated };
-
 // A reason why exit code 0 would say too much.
 struct Doubt {
   enum class Kind : std::uint8_t {
     unstable,          // The runs without faults disagree about a topic, so it is not compared.
     blind,             // Every part of a topic's values is masked.
-    nothing_compared,  // There is no test, no check and no topic. `allow: blind-check` removes it.
+    nothing_compared,  // There is no check and no topic. `allow: blind-check` removes it.
     check_fails,       // in a variant
     check_varies,      // between the variants
     check_unstable,    // It differs only in a schedule run, and is not compared.
@@ -68,7 +64,6 @@ struct Input {
 struct Baseline {
   std::shared_ptr<const BaselineRuns> runs;  // Their topics have been generalized.
   Promises promises;
-  TimeKind time = TimeKind::real;
   Roles roles;  // of the first variant
   std::map<std::string, Input> inputs;
   // The topics that the service writes and that are compared. A topic in neither of these must stay empty.
@@ -85,7 +80,6 @@ struct Baseline {
       false;  // A member of a group commits nothing while it works, as with automatic commits.
   bool has_aborted_read = false;  // It happens without faults too, so no fault is to blame.
   bool has_foreign_commit = false;
-  DurationNs start_ns = 0;         // The service's slowest process sent its first request after this time.
   DurationNs reaction_ns = 0;      // The time from its first delivery to its next write or commit.
   DurationNs longest_step_ns = 0;  // The longest time that it took for a write or a commit of its own.
 
@@ -103,16 +97,13 @@ struct Baseline {
   bool is_retry_topic(const std::string& topic) const {
     return inputs.contains(topic) && inputs.at(topic).is_retry_topic;
   }
-  // Whether no fault could show a loss, because neither a topic, a check nor a test in real time judges.
-  bool compares_nothing() const {
-    return time == TimeKind::simulated && !compares_records() && !check && !promises.allows_blind_check;
-  }
+  // Whether no fault could show a loss, because neither a topic nor a check judges.
+  bool compares_nothing() const { return !compares_records() && !check && !promises.allows_blind_check; }
   // Whether the service writes the topic, and none of its records is a sign of progress.
   bool is_written_idly(const std::string& topic) const;
 };
 
-Baseline measure(BaselineRuns runs, Promises promises = {}, const RoleOverrides& overrides = {},
-                 TimeKind time = TimeKind::real);
+Baseline measure(BaselineRuns runs, Promises promises = {}, const RoleOverrides& overrides = {});
 
 // Measures one topic again, after a promise has been added.
 void learn_output(const std::string& topic, Baseline& baseline);
@@ -121,8 +112,8 @@ void learn_output(const std::string& topic, Baseline& baseline);
 // faults needs this before any other function sees it.
 void generalize_topics(const Baseline& baseline, History& history);
 
-// Takes the baselines of all clusters, and returns a warning for each promise that matches nothing in any of
-// them. It returns NotFound if --allow or --exactly-once names an unknown topic.
-StatusOr<std::vector<std::string>> unmatched_promises(std::span<const Baseline> baselines);
+// Returns a warning for each promise that matches nothing. It returns NotFound if --allow or --exactly-once
+// names an unknown topic.
+StatusOr<std::vector<std::string>> unmatched_promises(const Baseline& baseline);
 
 }  // namespace wt::harness::oracle

@@ -64,8 +64,7 @@ class CopyEvidence {
     for (const Activity& one : account.baseline.roles.activities) {
       if (!one.writes && service_of(account.baseline.first(), one.pid) == writer_) sources_.insert(one.topic);
     }
-    if (account.baseline.time == TimeKind::real || history_.processes.at(pid).may_keep_state)
-      sources_.clear();
+    if (history_.processes.at(pid).may_keep_state) sources_.clear();
   }
 
   // Returns what shows that the input of the record may have been handled twice.

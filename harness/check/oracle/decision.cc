@@ -137,10 +137,7 @@ VerdictKind verdict_kind_of(Abort::Kind kind) {
     case Abort::Kind::no_start:
       return VerdictKind::not_restarted;
     case Abort::Kind::time_limit:
-    case Abort::Kind::given_up:
       return VerdictKind::timed_out;
-    case Abort::Kind::never_ran:
-      return VerdictKind::not_judged;
     case Abort::Kind::assertion:
       break;
   }
@@ -152,14 +149,6 @@ Judgement judge_abort(const Baseline* baseline, const Observation& run, const Fa
                       Judgement effects) {
   const Abort& abort = *run.abort;
   const Verdict& seen = effects.verdict;
-  if (abort.kind == Abort::Kind::given_up) {
-    WT_INVARIANT(baseline != nullptr, "oracle.baseline", "A run in real time has no baseline.");
-    // What is missing may have been on its way, unless the service had stalled or the test had failed.
-    if (seen.kind == VerdictKind::lost && run.test.stopped &&
-        progress_of(*baseline, faults, run.history).idle_ns < stuck_after(*baseline))
-      effects.verdict.kind = VerdictKind::timed_out;
-    return effects;
-  }
   Verdict verdict{.kind = verdict_kind_of(abort.kind), .sentence = abort.text, .cause = abort.check};
   // Only a run that was stuck has had the time to show a loss.
   if (verdict.kind == VerdictKind::stuck && is_failure(seen.kind)) return effects;
@@ -185,8 +174,7 @@ Judgement judge_abort(const Baseline* baseline, const Observation& run, const Fa
 Judgement decide(const Baseline* baseline, const Observation& run, const FaultFacts& faults,
                  const Controls& controls) {
   assert_consistent(run.history);
-  if (run.abort &&
-      (run.abort->kind == Abort::Kind::time_limit || run.abort->kind == Abort::Kind::never_ran)) {
+  if (run.abort && run.abort->kind == Abort::Kind::time_limit) {
     const VerdictKind kind = verdict_kind_of(run.abort->kind);
     const bool is_allowed = baseline != nullptr && baseline->promises.allows(kind);
     return {.verdict = {.kind = is_allowed ? VerdictKind::not_judged : kind, .sentence = run.abort->text}};

@@ -312,7 +312,7 @@ void leave_effects_unexplained(Account& account, const std::set<std::string>& hi
   account.leave_unexplained(
       [&](const Difference& one) { return may_be_own(one) && missing[one.topic] <= letters; },
       account.check_difference == Symptom::check_lacks_lines,
-      "A record went to dead letters, and only a run without its input, as with --virtual-time and --load, "
+      "A record went to dead letters, and only a run without its input, as with --load, "
       "can show "
       "whether the other effects that are missing were its own.");
 }

@@ -143,7 +143,7 @@ ExpectedOutput::ExpectedOutput(Promise promise, const BaselineWrites& baseline, 
     }
   }
   for (Form& form : forms_) {
-    // A rebalance in real time may have left a copy even in the first run.
+    // A rebalance may have left a copy even in the first run.
     form.count = form.runs.front().count;
     for (std::size_t variant = 1; variant < baseline.variants; ++variant)
       form.count = std::min(form.count, std::max<std::size_t>(1, form.runs[variant].count));

@@ -40,7 +40,6 @@ class InputReader {
       // A late commit of a former owner rewinds the group, which leaves no work undone.
       std::int64_t& highest = committed_[{request.group, commit.at.topic, commit.at.partition}];
       highest = std::max(highest, commit.at.offset);
-      topics_[commit.at.topic].last_commit = commit.request;
     }
     for (const Delivery& delivery : history_.deliveries) add_delivery(delivery);
     if (usual != nullptr) {
@@ -53,7 +52,6 @@ class InputReader {
  private:
   struct Topic {
     std::size_t records = 0;
-    std::size_t last_commit = 0;
     std::optional<std::size_t> last_attempt;
     std::map<std::int32_t, std::size_t> last_attempts;  // by partition
     bool has_record_without_attempt = false;            // It is open, and no commit has failed since it came.
@@ -119,7 +117,6 @@ class InputReader {
     if (const auto [first, is_new] = received_.try_emplace({group, at}, delivery.time_ns); !is_new) {
       input.redeliveries.try_emplace(at, Redelivery{first->second, delivery.time_ns});
       if (!input.redelivery_ns) input.redelivery_ns = delivery.time_ns;
-      input.read_after_commit |= request.api == "Fetch" && delivery.next_request > topic.last_commit;
       return;
     }
     input.last_new_ns = delivery.time_ns;

@@ -34,7 +34,6 @@ struct InputProgress {
   bool commits = false;
   std::set<std::string> groups;
   std::optional<TimeNs> redelivery_ns;  // when it first received a record again
-  bool read_after_commit = false;       // A consumer group has received a record again since its last commit.
   TimeNs last_new_ns = 0;               // when it last received a record for the first time
   std::vector<Skip> skips;
   std::map<traffic::RecordPosition, Redelivery> redeliveries;

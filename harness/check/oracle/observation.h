@@ -27,18 +27,8 @@ Symptom check_symptom(const CheckOutput& expected, const CheckOutput& actual);
 
 // A run without a test has the default.
 struct TestResult {
-  bool failed = false;             // This includes a test that was stopped.
-  bool stopped = false;            // The search has ended the test, so its own result is unknown.
-  bool names_refusal = false;      // It has printed the error that the fault `refuse` gives.
-  bool fails_at_any_kill = false;  // It fails in the same way when the service is killed before any work.
-  TimeNs end_ns = kNever_ns;       // The test has seen nothing that happened later.
-  bool has_known_calls = false;    // The runs without faults had calls with the same results.
-};
-
-enum class Ending : std::uint8_t {
-  with_test,  // The run ended with its test or was given up, perhaps in the middle of the service's work.
-  waited,     // After the test, the service was alive and had time to finish its work.
-  settled,    // The run has gone on in virtual time until nothing more could come.
+  bool failed = false;
+  bool has_known_calls = false;  // The runs without faults had calls with the same results.
 };
 
 // Why a run has ended before its time.
@@ -50,8 +40,6 @@ struct Abort {
     no_start,
     assertion,   // of a campaign's function, or of Wavetank itself
     time_limit,  // of the run, in real time
-    given_up,    // The time of a search in real time is over.
-    never_ran,
   };
   Kind kind = Kind::assertion;
   std::string text{};
@@ -59,11 +47,11 @@ struct Abort {
   bool fails_campaign = false;  // A campaign reports every abort under the name of its check.
 };
 
+// Unless it was aborted, the run has gone on until nothing more could come.
 struct Observation {
   traffic::History history;
   TestResult test{};
   std::optional<CheckOutput> check{};
-  Ending ending = Ending::with_test;
   std::optional<Abort> abort{};
   bool has_history = true;
   // What the services have left undone when they got more input after the run: "billing receives no record".
@@ -82,7 +70,6 @@ struct FaultFacts {
   bool rebalances = false;  // Records on their way to a member must be delivered again.
   bool evicts = false;      // It evicts a member or fences a transaction, which voids a commit.
   bool refuses = false;
-  DurationNs refusal_delay_ns = 0;
   bool gives_retriable_error = false;
   DurationNs error_delay_ns = 0;  // The connection's next request waits so long for that error.
   bool loses_request = false;

@@ -36,34 +36,23 @@ class Judge {
  public:
   Judge(const Baseline& baseline, const Observation& run, const FaultFacts& faults,
         const Observation* without_input)
-      : account_(baseline, run.history, faults, run.check ? &*run.check : nullptr, without_input,
-                 run.ending == Ending::settled),
+      : account_(baseline, run.history, faults, run.check ? &*run.check : nullptr, without_input, true),
         baseline_(baseline),
         history_(run.history),
         faults_(faults),
         progress_(account_.progress),
         test_(run.test),
-        ending_(run.ending),
         strike_(account_.strike),
         was_aborted_(run.abort.has_value()),
         unhandled_(run.unhandled),
         known_defect_(defect_behind_undone_work()) {
-    if (test_.fails_at_any_kill) test_ = {.fails_at_any_kill = true, .end_ns = 0};
-    is_stalled_ = progress_.idle_ns >= stuck_after(baseline);
-    was_left_to_finish_ = ending_ != Ending::with_test;
     // Nobody takes over from a service that has nothing left to do.
     has_work_left_ = !progress_.unread.empty() || !progress_.uncommitted.empty() ||
-                     (progress_.awaited == AwaitedEffect::takeover &&
-                      (ending_ != Ending::settled || baseline.inputs.empty()));
+                     (progress_.awaited == AwaitedEffect::takeover && baseline.inputs.empty());
   }
 
   Judgement judgement() && {
     Judgement result{with_test_result(with_forced_election(find_verdict()))};
-    if (test_.fails_at_any_kill && is_survival(result.verdict.kind))
-      result.verdict = {
-          Kind::own_kill, "",
-          "The test notices that its service was killed, also when the kill precedes all work. Only the "
-          "topics and --check have judged this run."};
     result.wants_run_without = std::move(account_.diverted_inputs);
     result.excuses = account_.excuses;
     result.has_handover_copies = account_.has_handover_copies;
@@ -89,9 +78,7 @@ class Judge {
   Verdict with_test_result(Verdict found) const {
     if (found.kind == Kind::unexplained && is_allowed(found.kind, found.topic)) found.kind = Kind::allowed;
     if (is_failure(found.kind) || found.kind == Kind::allowed || !found.known_defect.empty()) return found;
-    if (test_.stopped && found.kind != Kind::not_restarted)
-      found = {Kind::timed_out, "", "The test did not end, and no topic shows why."};
-    if (!test_.failed || found.kind == Kind::timed_out || found.kind == Kind::not_restarted) {
+    if (!test_.failed) {
       // Such a run has shown nothing even when the user accepts it.
       if (is_doubt(found.kind) && is_allowed(found.kind, found.topic)) found.kind = Kind::not_judged;
       return found;
@@ -122,8 +109,7 @@ class Judge {
 
   // It returns what the run shows besides the result of the test.
   Verdict find_verdict() {
-    if (std::optional<Verdict> obstacle = obstacle_to_verdict(account_, strike_, test_, ending_))
-      return *obstacle;
+    if (std::optional<Verdict> obstacle = obstacle_to_verdict(account_, strike_)) return *obstacle;
     for (const Difference& difference : account_.differences) judge_difference(difference);
     if (const auto read = find_aborted_read(history_, baseline_.roles, true);
         read && !baseline_.has_aborted_read)
@@ -179,7 +165,7 @@ class Judge {
   // --- topics and the check ---
 
   void judge_difference(const Difference& difference) {
-    // In real time no log has the whole record, so the sentence quotes it.
+    // Without processes no log has the whole record, so the sentence quotes it.
     Verdict found = history_.events ? describe(difference, account_.expected(difference.topic).names())
                                     : describe(difference);
 
@@ -193,15 +179,9 @@ class Judge {
     // Until the work is done, the latest record is an intermediate one.
     const bool is_of_latest = difference.kind == Difference::Kind::stale ||
                               !account_.expected(found.topic).masks().promise().latest.empty();
-    if (found.kind == Kind::wrong_value && is_of_latest && !is_work_over()) return expect(found.sentence);
+    if (found.kind == Kind::wrong_value && is_of_latest && has_work_left_) return expect(found.sentence);
     if (difference.kind == Difference::Kind::copy) explain_copy(account_, difference, found);
     add(std::move(found));
-  }
-
-  // A test that has passed may have stopped the service in the middle of its work.
-  bool is_work_over() const {
-    return !has_work_left_ &&
-           (was_left_to_finish_ || (test_.failed && is_stalled_) || progress_.unfinished.empty());
   }
 
   void expect(const std::string& sentence) {
@@ -212,8 +192,7 @@ class Judge {
   void judge_missing(const Difference& missing, Verdict lost) {
     const traffic::LogLoss* const loss = loss_in(missing.topic);
     if (history_.blocked_topics.contains(missing.topic)) return expect(lost.sentence);
-    // Input that the brokers have lost as well will not be delivered again.
-    if (loss != nullptr && (is_work_over() || was_left_to_finish_ || !input_with_loss().empty())) {
+    if (loss != nullptr) {
       const auto& [cause, explanation] = kLossCauses.at(static_cast<std::size_t>(loss->cause));
       lost.add_clause("although a broker had acknowledged it");
       return add(
@@ -222,23 +201,22 @@ class Judge {
     if (was_told_to_test(missing.topic)) {
       expect(lost.sentence);
       lost.add_clause("and the test did not wait for it, as after an error");
-      return add({Kind::surfaced, lost.topic, lost.sentence + (faults_.refuses ? trust_in_log() : "")});
+      return add({Kind::surfaced, lost.topic, lost.sentence});
     }
     const bool commits = std::ranges::any_of(
         baseline_.inputs, [](const auto& one) { return one.second.is_committed && !one.second.is_internal; });
     if (progress_.skip) {
       blame_skip(lost, "because");
-    } else if (commits && is_work_over() && progress_.awaited != AwaitedEffect::takeover &&
-               (was_left_to_finish_ || test_.failed || missing.is_overtaken)) {
+    } else if (commits && !has_work_left_ && progress_.awaited != AwaitedEffect::takeover) {
       lost.add_clause("although the service has committed all its input");
     } else if (missing.is_overtaken && commits && !progress_.uncommitted.empty() &&
                !has_committed_since_fault()) {
       // A restart would bring the record. But a library that hangs does not skip one.
       known_defect_.clear();
       return expect(lost.sentence);
-    } else if (missing.is_overtaken && (was_left_to_finish_ || is_work_over())) {
+    } else if (missing.is_overtaken) {
       lost.add_clause("and its producer went on without it");
-    } else if (test_.has_known_calls && is_work_over()) {
+    } else if (test_.has_known_calls && !has_work_left_) {
       lost.add_clause("although the test's calls are over and the service is idle");
     } else {
       return expect(lost.sentence);
@@ -286,11 +264,11 @@ class Judge {
     add(std::move(lost));
   }
 
-  // A service without input may have handed the error to its caller, and then nothing was promised. The text
-  // of the error is known only for a refusal.
+  // A service without input may have handed the error to its caller, and then nothing was promised. Whether
+  // the caller has heard of a refusal is unknown.
   bool was_told_to_test(const std::string& topic) {
     if (!test_.failed || test_.has_known_calls || !baseline_.inputs.empty() ||
-        history_.has_change(ProcessChange::Kind::killed) || (faults_.refuses && !test_.names_refusal))
+        history_.has_change(ProcessChange::Kind::killed) || faults_.refuses)
       return false;
     const auto [known, is_new] = awaited_topics_.try_emplace(topic, false);
     if (is_new)
@@ -304,10 +282,7 @@ class Judge {
   void judge_check() {
     const Symptom symptom = account_.check_difference;
     if (!baseline_.check || account_.check_output == nullptr) return;
-    const bool is_over = progress_.unread.empty() && (progress_.awaited == AwaitedEffect::none ||
-                                                      (was_left_to_finish_ && !has_work_left_));
-    is_checked_ = is_over && (symptom == Symptom::none || was_left_to_finish_ || test_.failed ||
-                              !progress_.commit_is_due);
+    is_checked_ = progress_.unread.empty() && (progress_.awaited == AwaitedEffect::none || !has_work_left_);
     if (symptom == Symptom::none) return;
     // What is missing may still come, and a stalled service has left its totals incomplete.
     const bool is_blocked = (!known_defect_.empty() && symptom != Symptom::check_has_more_lines) ||
@@ -315,7 +290,7 @@ class Judge {
     if (!is_checked_ || (has_work_left_ && (symptom == Symptom::check_lacks_lines || is_blocked))) {
       is_checked_ = false;
       if (has_work_left_) expect("the output of the check is incomplete.");
-      if (!has_work_left_ && ending_ == Ending::settled)
+      if (!has_work_left_)
         add({Kind::unexplained, "",
              "The output of the check differs, and the fault has not had its whole effect."});
       return;
@@ -351,7 +326,7 @@ class Judge {
 
   // Returns the verdict on a stall that is not the service's fault, and adds any other as a failure.
   std::optional<Verdict> judge_stall() {
-    const std::string silent = silent_successor(baseline_, history_, ending_);
+    const std::string silent = silent_successor(baseline_, history_);
     if (const std::string ended = was_aborted_ ? "" : ended_service(baseline_, history_); !ended.empty()) {
       add({.kind = Kind::stuck,
            .sentence = "The service makes no more progress: " + ended + " has exited for good" +
@@ -359,27 +334,15 @@ class Judge {
            .symptom = Symptom::ended_for_good});
       return std::nullopt;
     }
-    // A late automatic commit shows only if the runs without faults have waited for it as long as this one.
-    const bool awaits_commit = ending_ == Ending::settled || baseline_.roles.is_declared ||
-                               (test_.failed && baseline_.outputs.empty());
-    const bool is_unfinished =
-        !unfinished_output_.empty() || !progress_.unread.empty() ||
-        (awaits_commit && (progress_.withholds_commit || (test_.failed && !progress_.uncommitted.empty())));
-    const bool has_stopped = test_.failed
-                                 ? is_stalled_ || ending_ == Ending::settled
-                                 : ending_ == Ending::settled ||
-                                       (was_left_to_finish_ && progress_.awaited != AwaitedEffect::takeover);
+    const bool is_unfinished = !unfinished_output_.empty() || !progress_.unread.empty() ||
+                               progress_.withholds_commit || (test_.failed && !progress_.uncommitted.empty());
     if (test_.failed && (faults_.refuses || faults_.evicts) && !faults_.is_restartable && has_given_up())
-      return Verdict{
-          Kind::surfaced, "",
-          "The service gave up at the injected error, and it cannot be started again here." + trust_in_log()};
+      return Verdict{Kind::surfaced, "",
+                     "The service gave up at the injected error, and it cannot be started again here."};
     if (const std::string input = input_with_loss(); !input.empty() && (is_unfinished || test_.failed))
-      return Verdict{has_received_rest_of(input) || !has_stopped ? Kind::not_judged : Kind::unexplained, "",
+      return Verdict{has_received_rest_of(input) ? Kind::not_judged : Kind::unexplained, "",
                      "The fault has also cost records of the input " + input + "."};
     if (silent.empty() && !is_unfinished) return judge_recovery();
-    if (silent.empty() && ending_ != Ending::settled && waited_for_rebalance(history_, strike_))
-      return Verdict{Kind::not_judged, "", "The group was waiting for a former member's session to expire."};
-    if (silent.empty() && !has_stopped) return std::nullopt;
     const std::set<std::string>& inputs = progress_.unread.empty() ? progress_.uncommitted : progress_.unread;
     std::string what = silent.empty() ? "" : silent + " has sent no request since it was started again";
     if (!unfinished_output_.empty() || !inputs.empty())
@@ -414,16 +377,9 @@ class Judge {
     return std::nullopt;
   }
 
-  std::string trust_in_log() const {
-    return test_.names_refusal ? " This trusts the log, which names that error. 'wavetank test --faults' "
-                                 "judges by the test's assertions."
-                               : "";
-  }
-
-  // The service has passed the error on, or has stopped reading while the test went on.
+  // The service has stopped reading while the test went on.
   bool has_given_up() const {
-    if (test_.names_refusal) return true;
-    const TimeNs recently_ns = std::min(test_.end_ns, history_.end_ns) - stuck_after(baseline_);
+    const TimeNs recently_ns = history_.end_ns - stuck_after(baseline_);
     Sides sides(baseline_.roles, history_);
     return !baseline_.inputs.empty() && strike_.last_ns < recently_ns &&
            std::ranges::none_of(strike_.later, [&](const ClientRequest& request) {
@@ -441,27 +397,18 @@ class Judge {
 
   Verdict judge_passed_test() const {
     const auto unjudged = [](const std::string& sentence) { return Verdict{Kind::not_judged, "", sentence}; };
-    if (progress_.awaited == AwaitedEffect::takeover && ending_ != Ending::settled)
-      return unjudged("The run ended before another instance took over the work that was left.");
     if (progress_.awaited == AwaitedEffect::redelivery)
-      return unjudged(was_left_to_finish_ ? "No input was delivered again, so that was not tested."
-                                          : "The run ended before the input was delivered again. Let the "
-                                            "test wait for that, or see --service.");
+      return unjudged("No input was delivered again, so that was not tested.");
     if (baseline_.check && !is_checked_)
       return unjudged("The service was stopped before it had finished the work that the check looks at.");
     // Where the calls have failed in the baseline too, the topics must stay empty, and that is compared.
     const bool compares = baseline_.compares_records() || baseline_.check || test_.has_known_calls;
-    if (!compares && ending_ == Ending::settled)
-      return unjudged("No topic is compared, so nothing shows the fault's effect. See --check.");
-    if (!compares && !test_saw_effect(account_, strike_, test_))
-      return unjudged(
-          "The test may have ended before the fault had its effect, and nothing else looks at it. See "
-          "--check.");
+    if (!compares) return unjudged("No topic is compared, so nothing shows the fault's effect. See --check.");
     for (const Kind kind : {Kind::allowed, Kind::unexplained, Kind::not_judged}) {
       if (const Verdict* const note = note_of(kind)) return *note;
     }
     if (!unfinished_output_.empty())
-      return unjudged("The test ended before the service had written all its output. See --service.");
+      return unjudged("The run ended before the service had written all its output.");
     if (const std::string reason = absent_effect(history_, faults_); !reason.empty()) return unjudged(reason);
     if (const Verdict* const note = note_of(Kind::diverted)) return *note;
     const auto handover = std::ranges::find(account_.notes, Symptom::handover_copy, &Verdict::symptom);
@@ -485,7 +432,8 @@ class Judge {
     if (faults_.fails_broker)
       return "The test fails after a broker crash, which may also have hit its own clients.";
     if (history_.has_change(ProcessChange::Kind::killed) && baseline_.outputs.empty() && !baseline_.check &&
-        !baseline_.inputs.empty() && progress_.unfinished.empty() && is_stalled_)
+        !baseline_.inputs.empty() && progress_.unfinished.empty() &&
+        progress_.idle_ns >= stuck_after(baseline_))
       return "The test fails after a kill, although the service has committed all its input. It may have "
              "lost or repeated the work for a record, which --check can show.";
     return progress_.redelivery_ns ? "The test fails after input was delivered again; no topic shows why."
@@ -497,14 +445,11 @@ class Judge {
   const History& history_;
   const FaultFacts& faults_;
   const Progress& progress_;
-  TestResult test_;
-  const Ending ending_;
+  const TestResult test_;
   const Strike& strike_;
   const bool was_aborted_;
   const std::string& unhandled_;
   std::string known_defect_;
-  bool is_stalled_ = false;
-  bool was_left_to_finish_ = false;
   bool has_work_left_ = false;
   bool is_skip_blamed_ = false;
   bool is_checked_ = false;        // The output of the check is that of finished work.

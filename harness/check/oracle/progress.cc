@@ -9,13 +9,6 @@ namespace wt::harness::oracle {
 namespace {
 
 constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
-// This allows for the start of a process and a rebalance.
-constexpr DurationNs kInputPatience_ns = 15 * kSecond_ns;
-// Clients commit automatically every 5 s by default.
-constexpr DurationNs kCommitPatience_ns = 7 * kSecond_ns;
-constexpr DurationNs kOutputPatience_ns = 4 * kSecond_ns;
-// Where no commit marks the end of the work, only silence does.
-constexpr DurationNs kSilence_ns = kSecond_ns;
 
 template <class Predicate>
 bool replacement_sent(const History& history, const Predicate& predicate) {
@@ -34,24 +27,12 @@ AwaitedEffect awaited_effect(const Baseline& baseline, const FaultFacts& faults,
   const bool has_work = is_source ? progress.output_is_missing : !progress.unfinished.empty();
   const bool took_over = replacement_sent(
       history, [is_source](const ClientRequest& request) { return is_source || request.reads(); });
-  if (history.has_change(Change::killed) || history.has_change(Change::paused) ||
-      history.has_change(Change::started))
+  if (history.has_change(Change::killed) || history.has_change(Change::started))
     return has_work && !took_over ? AwaitedEffect::takeover : AwaitedEffect::none;
   const bool voids_commit =
       faults.evicts || (faults.loses_request && hit != history.requests.end() && hit->api == "ACK");
   const bool is_due = faults.rebalances || (voids_commit && !is_source && has_work);
   return is_due && !progress.redelivery_ns ? AwaitedEffect::redelivery : AwaitedEffect::none;
-}
-
-DurationNs patience_for(const Baseline& baseline, const Progress& progress) {
-  if (progress.awaited != AwaitedEffect::none || !progress.unread.empty())
-    return std::max(kInputPatience_ns, 2 * baseline.start_ns + stuck_after(baseline));
-  if (progress.commit_is_due) return std::max(kCommitPatience_ns, stuck_after(baseline));
-  if (progress.output_is_missing) return std::max(kOutputPatience_ns, stuck_after(baseline));
-  const bool commits_all =
-      !baseline.inputs.empty() &&
-      std::ranges::all_of(baseline.inputs, [](const auto& one) { return one.second.is_committed; });
-  return commits_all && !progress.redelivery_ns ? 0 : kSilence_ns;
 }
 
 // Returns the time of the last fault, kill, return of an instance, or Pulsar message that is counted.
@@ -107,59 +88,25 @@ Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool
       }
       if (progress.unread.contains(topic) || (input.open > 0 && (is_committed || !usual.is_internal)))
         progress.unfinished.insert(topic);
-      progress.commit_is_due |= is_committed && (input.open > 0 || input.read_after_commit);
-      progress.events += input.received + (input.received - std::min(input.received, input.open));
       last_ns = std::max(last_ns, input.last_new_ns);
     }
     progress.input_grew = progress.input_grew || given > usual.given;
-    progress.has_begun = progress.has_begun || input.received > 0;
     progress.redeliveries.insert(input.redeliveries.begin(), input.redeliveries.end());
     if (input.redelivery_ns)
       progress.redelivery_ns = std::min(*input.redelivery_ns, progress.redelivery_ns.value_or(kNever_ns));
   }
-  progress.has_begun |= baseline.inputs.empty() && !writes.by_service.empty();
-  progress.events += history.changes.size() + history.service_starts;
   progress.idle_ns = history.end_ns - last_ns;
   return progress;
 }
 
 void add_expectations(const Baseline& baseline, const FaultFacts& faults, const History& history,
                       Progress& progress) {
-  progress.replacement_worked = replacement_sent(history, [&baseline](const ClientRequest& request) {
-    return baseline.inputs.empty() || request.reads() || request.api == "JoinGroup" ||
-           request.api == "OffsetFetch";
-  });
-  Sides sides(baseline.roles, history);
-  progress.is_connected = std::ranges::any_of(history.requests, [&](const ClientRequest& request) {
-    return history.open_connections.contains(request.connection) && !request.topics.empty() &&
-           (request.reads() || request.writes()) && sides.is_service(request, request.topics.front());
-  });
   progress.idle_ns = std::min(progress.idle_ns, history.end_ns - faults.struck_ns.value_or(0));
   progress.awaited = awaited_effect(baseline, faults, history, progress);
-  progress.patience_ns = patience_for(baseline, progress);
 }
 
 Progress progress_of(const Baseline& baseline, const FaultFacts& faults, const History& history) {
   return Account(baseline, history, faults).progress;
-}
-
-Progress progress_without_baseline(History history, const RoleOverrides& overrides) {
-  Baseline baseline = measure({{{std::move(history)}}}, {}, overrides);
-  // Nothing tells yet whether a member of a group ever commits.
-  for (auto& [topic, input] : baseline.inputs) input.is_committed |= input.is_read_in_group;
-  Progress progress = progress_of(baseline, {}, baseline.first());
-  progress.patience_ns = std::max(progress.patience_ns, kSilence_ns);
-  // Until a declared service has connected, one of the test's clients may have been taken for it.
-  progress.has_begun = progress.has_begun && has_declared_client(baseline.first());
-  return progress;
-}
-
-bool has_declared_client(const History& history) {
-  return std::ranges::any_of(history.requests, [&](const ClientRequest& request) {
-    const auto process = history.processes.find(request.pid);
-    return (request.reads() || request.writes()) &&
-           (process == history.processes.end() || process->second.declared_main != 0);
-  });
 }
 
 }  // namespace wt::harness::oracle

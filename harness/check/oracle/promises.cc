@@ -11,6 +11,7 @@
 #include "harness/check/oracle/parts.h"
 #include "harness/core/text/glob.h"
 #include "sim/formats/text/nearest_name.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/registry/protobuf/literals.h"
 #include "sim/registry/protobuf/tokenizer.h"
 
@@ -206,7 +207,7 @@ std::string Promise::text() const {
 }
 
 Status Promises::add_text(std::string_view text, const std::string& source) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
   Promises extended = *this;
   const std::string blanked = without_comments(std::string(text));
   if (const Status read = PromiseReader(blanked, extended).read(); !read.ok()) {
@@ -237,8 +238,6 @@ void Promises::add_exactly_once(const std::string& topic) {
 }
 
 bool Promises::allows(VerdictKind kind, const std::string& topic) const {
-  // Until 0.5.0, `not-judged` was the name of both.
-  if (kind == VerdictKind::unexplained && allows(VerdictKind::not_judged, topic)) return true;
   return std::ranges::any_of(all, [&](const Promise& promise) {
     return std::ranges::count(promise.allow, kind) > 0 && promise.covers(topic);
   });

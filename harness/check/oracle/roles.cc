@@ -23,14 +23,6 @@ bool matches_any(std::initializer_list<const char*> patterns, const std::string&
                      [&](const char* pattern) { return matches(pattern, lower); });
 }
 
-// Only the words of a test runner count here. A service is often started with a path that contains "test".
-bool runs_tests(const std::vector<std::string>& arguments) {
-  return matches_any(
-      {"pytest", "py.test", "unittest", "surefire*", "*junit*", "*testng*", "*gradleworkermain", "jest*",
-       "mocha*", "_mocha", "vitest*", "rspec", "*.test", "*.test.*", "*.spec.*"},
-      process_name(arguments));
-}
-
 bool sounds_like_test(const std::string& name) {
   return matches_any({"test*", "*[-_.]test*", "*check*", "*verif*", "*assert*", "*probe*"}, name);
 }
@@ -40,37 +32,23 @@ struct Flow {
   std::map<std::string, std::size_t> first_write;
   std::map<std::string, std::size_t> first_read;  // kNever: it reads the topic and has received nothing
   std::size_t first_delivery = kNever;
-  std::size_t first_request = kNever;
-  TimeNs last_request_ns = 0;
 
   // Whether the writes to the topic can be a reaction to something that the process has read.
   bool derives(const std::string& topic) const { return first_write.at(topic) >= first_delivery; }
 };
 
-// From "processes" on, a pid stands for a main process together with its workers.
 class Inference {
  public:
-  explicit Inference(const History& history) : history_(history) {
-    collect_flows();
-    if (find_workers()) collect_flows();
-  }
+  explicit Inference(const History& history) : history_(history) { collect_flows(); }
 
   Roles infer(const RoleOverrides& overrides) {
-    const bool declared = std::any_of(history_.processes.begin(), history_.processes.end(),
-                                      [](const auto& one) { return one.second.declared_main != 0; });
-    roles_.is_declared = declared;
-    std::set<int> services;
-    for (const auto& [pid, flow] : flows_) {
-      if (declared ? is_declared(pid) : is_service_process(pid)) services.insert(pid);
-    }
+    roles_.is_declared = std::ranges::any_of(history_.processes,
+                                             [](const auto& one) { return one.second.declared_main != 0; });
     for (Activity& activity : roles_.activities) {
-      activity.service = services.contains(activity.main_pid);
-      activity.is_declared = declared && activity.service;
-      activity.reacts = activity.writes && flows_.at(activity.main_pid).derives(activity.topic);
-      if (activity.service && !declared && !transforms(activity.main_pid))
-        roles_.guess = activity.process + " writes nothing in reaction to a record that it reads";
+      activity.service = activity.is_declared = process(activity.pid).declared_main != 0;
+      activity.reacts = activity.writes && flows_.at(activity.pid).derives(activity.topic);
     }
-    if (services.empty() && !declared) split_within_processes();
+    if (!roles_.is_declared) split_within_processes();
     apply(overrides.target, true);
     apply(overrides.spare, false);
     for (const Activity& activity : roles_.activities) {
@@ -92,19 +70,11 @@ class Inference {
   }
 
   std::string name_of(int pid) const { return process_name(process(pid).arguments); }
-  int main_of(int pid) const { return mains_.contains(pid) ? mains_.at(pid) : pid; }
-
-  bool descends(int pid, int ancestor) const {
-    return std::count(process(pid).ancestors.begin(), process(pid).ancestors.end(), ancestor) > 0;
-  }
 
   void collect_flows() {
-    flows_.clear();
-    seen_.clear();
-    roles_.activities.clear();
     for (std::size_t index = 0; index < history_.requests.size(); ++index) add_request(index);
     for (const Delivery& delivery : history_.deliveries) {
-      Flow& flow = flows_[main_of(history_.requests[delivery.request].pid)];
+      Flow& flow = flows_[history_.requests[delivery.request].pid];
       std::size_t& first = flow.first_read.try_emplace(delivery.at.topic, kNever).first->second;
       first = std::min(first, delivery.next_request);
       flow.first_delivery = std::min(flow.first_delivery, delivery.next_request);
@@ -114,9 +84,7 @@ class Inference {
 
   void add_request(std::size_t index) {
     const ClientRequest& request = history_.requests[index];
-    Flow& flow = flows_[main_of(request.pid)];
-    flow.first_request = std::min(flow.first_request, index);
-    flow.last_request_ns = request.time_ns;
+    Flow& flow = flows_[request.pid];
     // These two tell which group reads a topic even when the group never commits.
     const bool joins = request.api == "SyncGroup" || request.api == "OffsetFetch";
     if (!request.writes() && !request.reads() && !joins) return;
@@ -128,8 +96,8 @@ class Inference {
       if (!request.writes()) flow.first_read.try_emplace(topic, kNever);
       if (!seen_.emplace(request.pid, request.client_id, request.group, topic, request.writes()).second)
         continue;
-      roles_.activities.push_back({request.pid, main_of(request.pid), name_of(request.pid), request.client_id,
-                                   request.group, request.transactional_id, topic, request.writes()});
+      roles_.activities.push_back({request.pid, name_of(request.pid), request.client_id, request.group,
+                                   request.transactional_id, topic, request.writes()});
       roles_.activities.back().in_pulsar_transaction = request.in_pulsar_transaction;
     }
   }
@@ -146,145 +114,17 @@ class Inference {
     });
   }
 
-  // --- workers ---
-
-  bool is_known_test(int pid) const {
-    // A forked process has only inherited the command line of the test runner.
-    return !history_.processes.contains(pid) || process(pid).is_host ||
-           (process(pid).origin == 0 && runs_tests(process(pid).arguments));
-  }
-
-  // A test also starts clients, but it feeds them or reads what they write. A main process does neither.
-  bool may_have_workers(int pid) const {
-    if (is_known_test(pid) || sounds_like_test(name_of(pid))) return false;
-    const auto flow = flows_.find(pid);
-    if (flow == flows_.end()) return true;
-    return !flow->second.first_read.empty() && !feeds(pid) && !any([&](const Activity& other) {
-      return other.writes && descends(other.pid, pid) && flow->second.first_read.contains(other.topic);
-    });
-  }
-
-  // Returns whether any client belongs to another process.
-  bool find_workers() {
-    for (const auto& [pid, client] : history_.processes) {
-      int main = pid;
-      for (const int ancestor : client.ancestors) {
-        if (!flows_.contains(ancestor) && ancestor != process(main).origin) continue;
-        if (!may_have_workers(ancestor)) break;
-        main = ancestor;
-      }
-      if (client.declared_main != 0) main = client.declared_main;
-      if (main != pid && !client.is_host) mains_[pid] = main;
-    }
-    return !mains_.empty();
-  }
-
-  // --- processes ---
-
-  bool is_declared(int pid) const {
-    return pid != 0 && std::any_of(history_.processes.begin(), history_.processes.end(),
-                                   [pid](const auto& one) { return one.second.declared_main == pid; });
-  }
-
-  // Killing such a process would kill the test.
-  bool must_survive(int pid) const {
-    return is_known_test(pid) || std::any_of(flows_.begin(), flows_.end(),
-                                             [&](const auto& other) { return descends(other.first, pid); });
-  }
-
-  std::string obstacle_to_kills(int pid) const {
-    if (any([pid](const Activity& one) { return one.main_pid == pid && !one.service; }) ||
-        (!is_declared(pid) && must_survive(pid)))
-      return "it is not a separate process that the test has started";
-    if (is_declared(pid)) return "";
-    if (process(pid).origin != 0) return "the test has forked it, so it has no command line of its own";
-    const bool driven_by_input = !flows_.at(pid).first_read.empty() && (!feeds(pid) || transforms(pid));
-    const bool listens =
-        any([&](const Activity& one) { return one.main_pid == pid && process(one.pid).listens; });
-    return !driven_by_input && listens ? "it listens on a port, where a kill may break a call of the test"
-                                       : "";
-  }
-
+  // Killing a process with a client of the test would kill the test.
   void add_restartable(const Activity& activity) {
-    if (const std::string obstacle = obstacle_to_kills(activity.main_pid); !obstacle.empty()) {
-      roles_.unkillable.emplace(activity.process, obstacle);
-      return;
+    if (activity.is_declared &&
+        !any([&](const Activity& one) { return one.pid == activity.pid && !one.service; })) {
+      roles_.restartable.insert(activity.pid);
+    } else {
+      roles_.unkillable.insert(activity.process);
     }
-    const std::vector<int>& ancestors = process(activity.pid).ancestors;
-    const auto main = std::find(ancestors.begin(), ancestors.end(), activity.main_pid);
-    roles_.restartable[activity.pid] =
-        main == ancestors.end() ? 0 : static_cast<int>(main - ancestors.begin()) + 1;
-    if (!is_declared(activity.main_pid))
-      roles_.guessed_commands.insert(absl::StrJoin(process(activity.main_pid).arguments, " "));
   }
 
-  // It writes something before it has read anything, and a client reads what it wrote.
-  bool feeds(int pid) const {
-    const Flow& flow = flows_.at(pid);
-    return std::any_of(flow.first_write.begin(), flow.first_write.end(), [&](const auto& write) {
-      return !flow.derives(write.first) &&
-             any([&](const Activity& other) { return !other.writes && other.topic == write.first; });
-    });
-  }
-
-  // It writes in reaction to what it reads from somebody else.
-  bool transforms(int pid) const {
-    const Flow& flow = flows_.at(pid);
-    const bool reacts = std::any_of(flow.first_write.begin(), flow.first_write.end(),
-                                    [&](const auto& write) { return flow.derives(write.first); });
-    if (!reacts || !feeds(pid)) return reacts;
-    // A service may announce itself before it consumes. A test has started all that it reads later.
-    return std::any_of(flow.first_read.begin(), flow.first_read.end(), [&](const auto& read) {
-      return std::any_of(flows_.begin(), flows_.end(), [&](const auto& other) {
-        return other.first != pid && other.second.first_write.contains(read.first) &&
-               must_survive(other.first) && !other.second.derives(read.first);
-      });
-    });
-  }
-
-  bool is_test_process(int pid) const {
-    const Flow& flow = flows_.at(pid);
-    return must_survive(pid) ||
-           (!transforms(pid) && feeds(pid) && !flow.first_read.empty() && !started_by_client(pid));
-  }
-
-  bool started_by_client(int pid) const {
-    const std::vector<int>& ancestors = process(pid).ancestors;
-    return std::any_of(ancestors.begin(), ancestors.end(),
-                       [this](int ancestor) { return flows_.contains(ancestor); });
-  }
-
-  bool is_service_process(int pid) const {
-    const Flow& flow = flows_.at(pid);
-    if (is_test_process(pid) || (flow.first_read.empty() && flow.first_write.empty())) return false;
-    if (transforms(pid)) return true;
-    // It only reads or only writes, like a sink, a source, or a tool that the test has started.
-    const std::string name = name_of(pid);
-    if ((process(pid).origin == 0 && sounds_like_test(name)) ||
-        matches_any({"kcat", "kafkacat", "*console*", "*pulsarclienttool"}, name))
-      return false;
-    const bool reads = !flow.first_read.empty();
-    bool test_is_client = false;
-    for (const auto& [other, its_flow] : flows_) {
-      if (other == pid) continue;
-      test_is_client = test_is_client || (is_test_process(other) && other != 0);
-      const bool reads_mine =
-          std::any_of(its_flow.first_read.begin(), its_flow.first_read.end(),
-                      [&](const auto& read) { return flow.first_write.contains(read.first); });
-      if (!reads && reads_mine && !is_test_process(other) && transforms(other)) return false;
-    }
-    if (test_is_client) return true;
-    // Among the tools of a script, the service is the one that keeps running while the others come and go.
-    constexpr DurationNs kPollGap_ns = kSecond_ns;
-    return std::all_of(flows_.begin(), flows_.end(), [&](const auto& other) {
-      if (other.first == pid || other.first == 0 || sounds_like_test(name_of(other.first))) return true;
-      return !transforms(other.first) &&
-             flow.last_request_ns + (reads ? kPollGap_ns : 0) >= other.second.last_request_ns &&
-             (reads || flow.first_request < other.second.first_request);
-    });
-  }
-
-  // --- a service inside the test's process ---
+  // --- without a named service, as in a recording ---
 
   void split_within_processes() {
     std::set<std::string> outputs;
@@ -370,7 +210,6 @@ class Inference {
 
   const History& history_;
   Roles roles_;
-  std::map<int, int> mains_;  // the main process of each worker
   std::map<int, Flow> flows_;
   std::set<std::tuple<int, std::string, std::string, std::string, bool>> seen_;
 };

@@ -1,4 +1,5 @@
-// Tells the test from the service, by what each process reads and writes and by who started whom.
+// Tells the test from the service, by the processes that the user has named, or else by what each client
+// reads and writes.
 //
 // Faults are aimed only at the service. When the evidence is unclear, a client counts as part of the test,
 // because a false alarm costs more than a missed bug.
@@ -27,7 +28,6 @@ using traffic::WrittenRecord;
 // One client that reads or writes one topic.
 struct Activity {
   int pid = 0;
-  int main_pid = 0;     // The main process of a service that has worker processes, and otherwise `pid`.
   std::string process;  // its name
   std::string client_id;
   std::string group;             // of a reader; empty when it has none
@@ -49,14 +49,10 @@ struct RoleOverrides {
 
 struct Roles {
   std::vector<Activity> activities;
-  // The clients whose service can be killed and started again, each with the number of generations from it
-  // up to the service's main process.
-  std::map<int, int> restartable;
-  // The other processes of the service by name, each with the reason why it is never killed.
-  std::map<std::string, std::string> unkillable;
-  std::set<std::string> guessed_commands;  // A restart repeats these command lines, which /proc has shown.
+  std::set<int> restartable;         // These processes of the service can be killed and started again.
+  std::set<std::string> unkillable;  // The names of the others, which also have clients of the test.
   std::set<std::string> matched_overrides;
-  std::string guess;  // Why the roles are a guess. It is empty when the user or a reaction has shown them.
+  std::string guess;  // Why the roles are a guess. It is empty when the user has named the service.
 
   bool is_declared = false;  // The user has named the service's processes.
 

@@ -129,7 +129,7 @@ std::optional<Baseline> SerialIds::masked(const Baseline& baseline, const RoleOv
   if (runs.idle) runs.idle = masked(*std::move(runs.idle));
   Promises promises = baseline.promises;
   promises.all.insert(promises.all.end(), promises_.begin(), promises_.end());
-  Baseline result = measure(std::move(runs), std::move(promises), overrides, baseline.time);
+  Baseline result = measure(std::move(runs), std::move(promises), overrides);
   if (!std::ranges::includes(baseline.uncompared, result.uncompared) || (baseline.check && !result.check))
     return std::nullopt;
   return result;

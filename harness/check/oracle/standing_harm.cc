@@ -163,7 +163,7 @@ void find_refused(const History& idle, const Roles& roles, std::vector<Harm>& fo
 }  // namespace
 
 void add_standing_harm(Baseline& baseline) {
-  if (baseline.time != TimeKind::simulated || !baseline.runs->idle) return;
+  if (!baseline.runs->idle) return;
   const History& idle = baseline.runs->idle->history;
   std::vector<Harm> found;
   find_unacknowledged(idle, baseline, found);

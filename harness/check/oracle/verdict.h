@@ -16,7 +16,7 @@ enum class VerdictKind : std::uint8_t {
   harmless_commit,  // of a partition that was not assigned
   allowed,          // by a promise
   forced,           // It takes an unclean election, which the topic does not permit by itself.
-  own_kill,         // The test fails only because its handle of the service's process has seen the kill.
+  own_kill,         // Only stored results have it.
   missed,           // The fault did not strike.
   not_judged,       // The fault had nothing to strike, or nothing looks at its effect.
   unexplained,      // The result differs, and the evidence neither accuses nor excuses the service.

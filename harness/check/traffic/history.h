@@ -133,21 +133,18 @@ struct ThreadWait {
 
 struct ClientProcess {
   std::vector<std::string> arguments;  // as it was started
-  std::vector<int> ancestors;          // The parent comes first.
-  int origin = 0;              // It is a forked copy of this ancestor; 0: it has a command line of its own.
-  int declared_main = 0;       // It belongs to this process, which Wavetank started for --service.
-  bool listens = false;        // It has a listening TCP socket.
-  bool is_host = false;        // It is the user's command, or it started the cluster.
-  bool replacement = false;    // Wavetank started it in place of another process.
-  bool is_supervised = false;  // Its service is started again after a failure, in virtual time.
-  bool may_keep_state = true;  // False if its service has changed no file and called no peer.
-  bool has_stopped_cleanly = false;  // It has handled SIGTERM, and ended within its grace period.
+  int declared_main = 0;               // It belongs to this process, which Wavetank started for --service.
+  bool listens = false;                // It has a listening TCP socket.
+  bool is_host = false;                // It is the test or a peer.
+  bool replacement = false;            // Wavetank started it in place of another process.
+  bool is_supervised = false;          // Its service is started again after a failure.
+  bool may_keep_state = true;          // False if its service has changed no file and called no peer.
+  bool has_stopped_cleanly = false;    // It has handled SIGTERM, and ended within its grace period.
   std::vector<ThreadWait> waits{};
 };
 
 struct ProcessChange {
-  // A process is spared when it could not be signalled.
-  enum class Kind : std::uint8_t { killed, paused, resumed, exited, started, spared, unstartable };
+  enum class Kind : std::uint8_t { killed, exited, started };
   TimeNs time_ns = 0;
   Kind kind = Kind::killed;
   int pid = 0;
@@ -174,7 +171,7 @@ struct ClusterEvent {
   std::string who = "cluster";
 };
 
-// In virtual time, the rest of a process id is the number of its instance.
+// The rest of a process id is the number of its instance.
 inline constexpr int kPidsPerService = 1000;
 
 struct History {
@@ -199,14 +196,11 @@ struct History {
   std::map<std::uint64_t, std::string> software;    // the client library's name and version, by connection
   std::map<int, ClientProcess> processes;
   std::vector<ProcessChange> changes;                   // from the first fault on
-  std::set<std::uint64_t> open_connections;             // at the end
   std::map<std::string, TopicReplication> replication;  // It has the written topics of a replicated log.
   std::vector<LogLoss> losses;                          // It has only those that took an acknowledged record.
   std::vector<ClusterEvent> cluster_events;
-  std::shared_ptr<const std::vector<RunEvent>> events;  // Only processes in virtual time have them.
-  std::size_t service_starts = 0;   // of the command of --service, including those before the first fault
-  bool service_has_failed = false;  // Its latest start has ended with an error, or without connecting.
-  bool has_peer = false;            // A server such as a database has run inside the simulation.
+  std::shared_ptr<const std::vector<RunEvent>> events;  // Only a run with processes has them.
+  bool has_peer = false;  // A server such as a database has run inside the simulation.
   TimeNs end_ns = 0;
   TimeNs work_end_ns = kNever_ns;  // Later requests are those of an idle service.
   TimeNs release_ns = kNever_ns;   // The input that was held back arrives, after all faults.
@@ -215,9 +209,8 @@ struct History {
   TimeNs wall_start_ns = 0;
   TimeNs wall_end_ns = 0;
   bool is_restless = false;  // The services had effects for as long as the run allowed.
-  bool frozen_clock = false;
-  std::string violation;  // an invariant of Wavetank itself that was violated
-  std::string problem;    // why the history is incomplete; empty when it is complete
+  std::string violation;     // an invariant of Wavetank itself that was violated
+  std::string problem;       // why the history is incomplete; empty when it is complete
 
   // Returns kNever_ns if the request is unknown.
   TimeNs time_of_write(const WrittenRecord& record) const {

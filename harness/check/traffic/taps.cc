@@ -65,10 +65,6 @@ History& Taps::stop() {
   history_.end_ns = kernel.now() - kernel.epoch();
   history_.wall_start_ns = kernel.epoch();
   history_.wall_end_ns = kernel.now();
-  for (const ClientRequest& request : history_.requests) {
-    if (!kernel.finding() && simulated_.cluster().streams().exists(request.connection))
-      history_.open_connections.insert(request.connection);
-  }
   return history_;
 }
 

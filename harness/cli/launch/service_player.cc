@@ -10,7 +10,7 @@
 #include "harness/campaign/run_port.h"
 #include "harness/check/oracle/serial_ids.h"
 #include "harness/cli/launch/command_name.h"
-#include "harness/cli/launch/command_run.h"
+#include "harness/cli/launch/outside_check.h"
 #include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/process/supervisor/shared_lines.h"
@@ -23,17 +23,13 @@ namespace ws = wavetank::sim;
 
 constexpr std::chrono::milliseconds kSlowPause(3000);
 
-std::string absent_control_url() {
-  return "http://127.0.0.1:" + std::to_string(process::kAbsentControlPort);
-}
-
 ws::RunImpl& current_run() {
-  return static_cast<wavetank::detail::RunPort*>(wavetank::detail::current_port())->run_impl();
+  return wavetank::detail::RunPort::current()->run_impl();
 }
 
 }  // namespace
 
-// As in real time, a service gets explore's environment, except for what the simulation or a shell sets.
+// A service gets explore's environment, except for what the simulation or a shell sets.
 ServicePlayer::ServicePlayer(ServiceSetup setup, std::string folder, const search::Settings& settings)
     : setup_(std::move(setup)),
       folder_(std::move(folder)),
@@ -97,7 +93,6 @@ search::Played ServicePlayer::play(const search::Script& script) {
     whole.fault_times_ns.clear();
     played = player_->play(whole);
   }
-  test_needs_machine_ = test_needs_machine_ || played.remarks.test_needs_machine;
   for (const std::string& warning : played.remarks.warnings)
     process::SharedLines(sandbox_.warnings()).add(warning);
   return played;
@@ -190,16 +185,15 @@ std::vector<std::string> ServicePlayer::new_warnings() {
   };
   if (has_more) paths.erase(std::unique(paths.begin(), paths.end(), are_siblings), paths.end());
   paths.resize(std::min(paths.size(), kMostNamed));
-  warnings.push_back(
-      "The changes to '" + printable(absl::StrJoin(paths, "', '")) +
-      (has_more ? "' and further paths" : "'") +
-      " were private to their runs in virtual time, and are dropped. --outside-path lets a path through.");
+  warnings.push_back("The changes to '" + printable(absl::StrJoin(paths, "', '")) +
+                     (has_more ? "' and further paths" : "'") +
+                     " were private to their runs, and are dropped. --outside-path lets a path through.");
   return warnings;
 }
 
 std::string ServicePlayer::own_folder() const {
   std::string folder = folder_ + "/job-" + std::to_string(::getpid());
-  std::filesystem::create_directories(search::user_folder(folder));
+  std::filesystem::create_directories(folder + "/files");
   return folder;
 }
 
@@ -305,7 +299,6 @@ void ServicePlayer::feed(ws::Run& run, const std::vector<Stage>& stages, std::si
         run, [] { return false; }, start + pause);
     load_stage(run, stages[stage].dump);
   }
-  if (setup_.test_may_leave) options.environment["WAVETANK_CONTROL"] = absent_control_url();
   if (!setup_.test.empty()) ws::Process::run_test(run, shell_command(setup_.test), options);
 }
 
@@ -399,9 +392,10 @@ search::CheckOutput ServicePlayer::check_inside(ws::RunImpl& run, ws::PeerGroup&
   } catch (const wavetank::Error& error) {
     return {1, "", std::string("The run's records cannot be dumped. ") + error.what()};
   }
-  return peers.check(shell_command(setup_.check), {{"WAVETANK_CONTROL", absent_control_url()},
-                                                   {"WAVETANK_RUN", std::to_string(number)},
-                                                   {"WAVETANK_RECORDS", WT_RUN_FOLDER + records}});
+  return peers.check(shell_command(setup_.check),
+                     {{"WAVETANK_CONTROL", "http://127.0.0.1:" + std::to_string(process::kAbsentControlPort)},
+                      {"WAVETANK_RUN", std::to_string(number)},
+                      {"WAVETANK_RECORDS", WT_RUN_FOLDER + records}});
 }
 
 // The check runs in real time, beside a cluster that has loaded the run's data.
@@ -439,7 +433,7 @@ std::optional<search::CheckOutput> ServicePlayer::check_without_work(std::size_t
   }
   wavetank::Cluster cluster(player_->options_of(script, false));
   load_input(cluster);
-  return check(cluster, number_of(run), search::user_folder(own_folder()));
+  return check(cluster, number_of(run), own_folder() + "/files");
 }
 
 }  // namespace wt::harness::launch

@@ -1,4 +1,4 @@
-// Plays the runs of `explore --virtual-time`: it loads the input, starts the services and runs the check.
+// Plays the runs of `explore`: it loads the input, starts the services and runs the check.
 #pragma once
 
 #include <list>
@@ -26,7 +26,6 @@ struct ServiceSetup {
   std::vector<std::string> outside_paths{};
   process::ChosenPorts ports{};
   bool is_isolated = false;
-  bool test_may_leave = false;  // It is the command after --, which may be one for a cluster in real time.
 };
 
 class ServicePlayer final : public search::Player {
@@ -39,8 +38,6 @@ class ServicePlayer final : public search::Player {
   std::optional<search::CheckOutput> check_without_work(std::size_t run) override;
   bool shares_outside() const override;
   bool has_postgres() const override { return setup_.postgres; }
-  // Whether the test has asked for what exists only outside the simulation.
-  bool test_needs_machine() const { return test_needs_machine_; }
   void release() override { player_->release(); }
   // Returns what the runs of all jobs have warned of since the last call, and the changes that were dropped.
   std::vector<std::string> new_warnings();
@@ -80,7 +77,6 @@ class ServicePlayer final : public search::Player {
   std::set<std::string> told_;  // new_warnings() has returned these warnings and paths.
   std::pair<wavetank::TimePoint, std::string> dumped_;  // the input of the runs with this date
   std::size_t plays_ = 0;
-  bool test_needs_machine_ = false;
   CheckPlace check_place_ = CheckPlace::inside;
   std::string reason_for_outside_;
   std::shared_ptr<wavetank::sim::SharedProcesses> shared_;

@@ -2,6 +2,7 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>
+#include <wordexp.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -26,22 +27,22 @@ constexpr std::size_t kMostJobs = 256;
 
 constexpr const char* kExploreExamples =
     "Examples:\n"
-    "  wavetank explore --virtual-time --load orders=orders.txt --service 'python3 billing.py'\n"
-    "  wavetank explore --virtual-time --time 60 --service 'python3 billing.py' -- ./feed.sh\n"
-    "  wavetank explore --virtual-time --service 'npm start' --test ./place_orders.sh\n"
-    "  wavetank explore --virtual-time --load orders.jsonl --service ./billing \\\n"
+    "  wavetank explore --load orders=orders.txt --service 'python3 billing.py'\n"
+    "  wavetank explore --time 60 --service 'python3 billing.py' -- ./feed.sh\n"
+    "  wavetank explore --service 'npm start' --test ./place_orders.sh\n"
+    "  wavetank explore --load orders.jsonl --service ./billing \\\n"
     "      --check 'cat \"$WAVETANK_RUN_DIR/ledger\"' --known accepted.json --junit explore.xml\n"
-    "  wavetank explore --virtual-time --load orders.jsonl --service ./billing \\\n"
+    "  wavetank explore --load orders.jsonl --service ./billing \\\n"
     "      --only 'kill before Produce invoices by billing #1' --seed 1\n"
-    "  wavetank explore --virtual-time --postgres --prepare 'psql -f schema.sql' --service 'npm start' \\\n"
+    "  wavetank explore --postgres --prepare 'psql -f schema.sql' --service 'npm start' \\\n"
     "      --load orders=orders.txt --check 'psql -Atc \"select item from orders\"'\n"
-    "  wavetank explore --virtual-time --load orders.jsonl --service ./billing --shard 0/2 --json > 0.json\n"
+    "  wavetank explore --load orders.jsonl --service ./billing --shard 0/2 --json > 0.json\n"
     "  wavetank explore --merge 0.json 1.json\n"
     "  wavetank explore --recording run.wtj\n"
     "\n"
     "The service runs up to six times without faults. Then each fault is tried at a few places in the\n"
     "input, such as the first and the last record. Every run has a new cluster, whose addresses are in\n"
-    "KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL. A command after '--' can write the input.\n"
+    "KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL. A command after '--' is the same as --test.\n"
     "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
     "Exit codes:\n"
@@ -53,52 +54,20 @@ constexpr const char* kExploreExamples =
     "       command of --check prints other lines.\n"
     "  6    The service is stuck.\n"
     "  7    Wavetank itself failed.\n"
-    "  8    The command never connects.\n"
-    "  9    The command never ends, or --time is over before the first fault.\n"
+    "  9    A run without faults never ends, or --time is over before the first fault.\n"
     "  10   No service was seen at work.\n"
     "  11   The result is inconclusive.\n"
-    "  127  The command cannot be started.\n"
-    "  130  The search was interrupted.\n"
-    "\n"
-    "Without --virtual-time, the older search in real time repeats the command after '--' for each fault.\n"
-    "That command may start its own cluster with a fixture. Its runs do not repeat exactly:\n"
-    "  wavetank explore --jobs 8 -- pytest test_orders.py::test_billing";
+    "  130  The search was interrupted.";
 
-// Returns nothing when a quote is not closed.
-std::optional<std::vector<std::string>> split_words(const std::string& text) {
-  std::vector<std::string> words;
-  bool in_word = false;
-  char quote = 0;
-  for (const char c : text) {
-    if (quote == 0 && absl::ascii_isspace(static_cast<unsigned char>(c))) {
-      in_word = false;
-      continue;
-    }
-    if (!std::exchange(in_word, true)) words.emplace_back();
-    if (c == quote) {
-      quote = 0;
-    } else if (quote == 0 && (c == '\'' || c == '"')) {
-      quote = c;
-    } else {
-      words.back() += c;
-    }
-  }
-  return quote == 0 ? std::optional(std::move(words)) : std::nullopt;
-}
-
-// Test names contain slashes, spaces and brackets, and may be longer than a file name can be.
-std::string folder_name(const std::string& test_name) {
-  constexpr std::size_t kMost_bytes = 120;
-  std::string name;
-  for (const char c : test_name) {
-    if (absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '_') {
-      name += c;
-    } else if (!name.empty() && name.back() != '-') {
-      name += '-';
-    }
-  }
-  if (name.ends_with('-')) name.pop_back();
-  return name.substr(name.size() - std::min(name.size(), kMost_bytes));
+// Returns nothing if a shell would refuse the text, start a command for it, or lack one of its variables.
+std::optional<std::vector<std::string>> shell_words(const std::string& text) {
+  wordexp_t expanded{};
+  const std::string line(absl::StripAsciiWhitespace(text));
+  if (::wordexp(line.c_str(), &expanded, WRDE_NOCMD | WRDE_UNDEF) != 0) return std::nullopt;
+  const std::span found(expanded.we_wordv, expanded.we_wordc);
+  std::vector<std::string> words(found.begin(), found.end());
+  ::wordfree(&expanded);
+  return words;
 }
 
 CLI::Option* add_repeatable(CLI::App& app, const char* name, std::vector<std::string>& values,
@@ -111,7 +80,7 @@ CLI::Option* add_repeatable(CLI::App& app, const char* name, std::vector<std::st
 void add_fault_options(CLI::App& app, ExploreArguments& out) {
   app.option_defaults()->group("Faults");
   auto* only = add_repeatable(app, "--only", out.settings.only, "FAULT",
-                              "Try only the fault of this name. With --seed in virtual time, as in a Repeat "
+                              "Try only the fault of this name. With --seed, as in a Repeat "
                               "line, it is also tried at other places in the input if it passes.");
   app.add_flag("--pairs", out.settings.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
@@ -122,11 +91,8 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
   add_repeatable(app, "--without", out.settings.without, "PATTERN",
                  "Leave out the faults whose names begin with these words. 'outages' leaves out all failures "
                  "that last, flowing input and faults in a recovery.");
-  app.add_option("--service", out.services,
-                 "Shell command of the service, which explore then starts, kills and restarts itself. With "
-                 "--virtual-time it can be repeated")
-      ->allow_extra_args(false)
-      ->option_text("COMMAND");
+  add_repeatable(app, "--service", out.services, "COMMAND",
+                 "Shell command of a service, which explore starts, kills and restarts.");
   add_repeatable(
       app, "--spare", out.settings.overrides.spare, "PATTERN",
       "Assign matching clients to the test: a client id, process name, group, read:TOPIC or write:TOPIC.");
@@ -198,7 +164,7 @@ void add_verdict_options(CLI::App& app, ExploreArguments& out, VerdictWords& pro
 }
 
 void add_cluster_options(CLI::App& app, ExploreArguments& out) {
-  app.option_defaults()->group("Cluster, unless the test starts its own");
+  app.option_defaults()->group("Cluster");
   const auto add = [&app, &out](const std::string& name, const char* placeholder, const char* help) {
     const auto pass_on = [&out, name](const std::vector<std::string>& values) {
       for (const std::string& value : values)
@@ -218,10 +184,8 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   constexpr std::int64_t kYear_s = std::int64_t{365} * 24 * 3600;
   app.option_defaults()->group("Runs");
   app.add_option("--jobs", out.settings.jobs,
-                 "Number of parallel runs. In real time they share the test's database and ports, and the "
-                 "default is 1. "
-                 "In virtual time it is one for each core that has the memory, unless the runs share "
-                 "something outside")
+                 "Number of parallel runs. The default is one for each core that has the memory, unless the "
+                 "runs share something outside")
       ->option_text("N")
       ->check(CLI::Range(std::size_t{1}, kMostJobs));
   const auto add_seconds = [&app](const char* name, DurationNs& value_ns, const char* help) {
@@ -233,13 +197,13 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   add_seconds(
       "--time", out.settings.time_ns,
       "Start no run after this many seconds. If the usual faults leave time, explore tries them at other "
-      "requests and in pairs. In virtual time it also tries other seeds and random lists of faults");
+      "requests, in pairs, under other seeds and in random lists");
   add_seconds(
       "--timeout", out.settings.timeout_ns,
       "Time limit of one run. By default it is 300 without faults, and with a fault 120 plus five times "
       "the duration without. It also replaces the 30 s in which a service must start");
   app.add_option("--seed", out.settings.seed,
-                 "Seed of the cluster, and in virtual time of the services' random numbers and threads")
+                 "Seed of the cluster, and of the services' random numbers and threads")
       ->option_text("N")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 62));
   app.add_option_function<std::string>(
@@ -264,22 +228,19 @@ std::string canonical_outside_path(const std::string& text) {
   return path;
 }
 
-void add_machine_options(CLI::App& app, ExploreArguments& out, CLI::Option* virtual_time) {
+void add_machine_options(CLI::App& app, ExploreArguments& out) {
   app.add_flag("--isolated", out.is_isolated,
-               "Change no real file and reach no real server: keep logs private, and run --check and the "
-               "command after -- inside the simulation")
-      ->needs(virtual_time);
+               "Change no real file and reach no real server: keep logs private, and run --check inside the "
+               "simulation");
   add_repeatable(app, "--outside-path", out.outside_paths, "PATH",
                  "Let the processes really change this file or folder, as for coverage data. Changes to all "
                  "others are private to their run.")
-      ->transform(canonical_outside_path)
-      ->needs(virtual_time);
+      ->transform(canonical_outside_path);
   const auto add_port = [&](const char* name, std::vector<std::uint16_t>& ports, const std::string& help) {
     app.add_option(name, ports, help + " It can be repeated.")
         ->allow_extra_args(false)
         ->option_text("PORT")
-        ->check(CLI::Range(1, 65535))
-        ->needs(virtual_time);
+        ->check(CLI::Range(1, 65535));
   };
   add_port(
       "--port", out.ports.kafka,
@@ -289,81 +250,55 @@ void add_machine_options(CLI::App& app, ExploreArguments& out, CLI::Option* virt
            "A port of the schema registry besides 18081, such as 8081.");
 }
 
-void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
-  app.option_defaults()->group("Virtual time");
-  auto* flag = app.add_flag("--virtual-time", out.virtual_time,
-                            "Run the services under a simulated clock and scheduler, so that nothing waits "
-                            "and a finding repeats exactly")
-                   ->needs("--service");
-  add_repeatable(app, "--load", out.load, "[TOPIC=]FILE",
-                 "Take the input from this file, in a format of 'serve --load', instead of from a command "
-                 "after '--'. With TOPIC=, each line is one value.")
-      ->needs(flag);
+void add_simulation_options(CLI::App& app, ExploreArguments& out) {
+  app.option_defaults()->group("Input and simulation");
+  add_repeatable(
+      app, "--load", out.load, "[TOPIC=]FILE",
+      "Take the input from this file, in a format of 'serve --load'. With TOPIC=, each line is one value.");
   add_repeatable(
       app, "--aim", out.settings.aimed, "SERVICE",
-      "Aim the faults only at the service with this name in the report, while the others just run.")
-      ->needs(flag);
+      "Aim the faults only at the service with this name in the report, while the others just run.");
   app.add_flag("--postgres", out.postgres,
                "Start the installed PostgreSQL inside the simulation, and set PGHOST, DATABASE_URL and "
-               "related variables")
-      ->needs(flag);
+               "related variables");
   add_repeatable(app, "--peer", out.peers, "COMMAND",
-                 "Start this server, such as Redis or a stub, inside the simulation before the services.")
-      ->needs(flag);
+                 "Start this server, such as Redis or a stub, inside the simulation before the services.");
   add_repeatable(app, "--prepare", out.preparations, "COMMAND",
-                 "Run this once beside the peers, as for migrations. Every run starts with its files.")
-      ->needs(flag);
+                 "Run this once beside the peers, as for migrations. Every run starts with its files.");
   app.add_option(
          "--test", out.test,
          "Shell command that runs in every run, once the services are ready. A call of it that succeeds "
          "must have all its effects, and one that fails all or none")
-      ->option_text("COMMAND")
-      ->needs(flag);
+      ->option_text("COMMAND");
   app.add_option("--ready", out.ready,
                  "Shell command that must also succeed before the test starts or late input arrives")
-      ->option_text("COMMAND")
-      ->needs(flag);
+      ->option_text("COMMAND");
   app.add_flag(
-         "--late-input", out.settings.has_late_input,
-         "Deliver the input in steps once the services are ready, as for a consumer that starts at the end")
-      ->needs(flag);
-  app.add_option("--course", out.settings.course,
-                 "Warn if the run of --only has another schedule than an earlier run. The hash is that run's "
-                 "'course' in --json")
-      ->option_text("HASH")
-      ->check([](const std::string& text) {
-        const bool is_hash =
-            text.size() == 6 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
-        return is_hash ? "" : "'" + text + "' is not a 'course' of --json, which has six hexadecimal digits";
-      })
-      ->needs(flag, "--only");
+      "--late-input", out.settings.has_late_input,
+      "Deliver the input in steps once the services are ready, as for a consumer that starts at the end");
   app.add_option("--debugger", out.settings.debugger,
                  "At the fault of --only, run this command with --pid and the service's process, such as gdb "
                  "or 'py-spy dump'")
       ->option_text("COMMAND")
-      ->needs(flag, "--only");
+      ->needs("--only");
   app.add_flag("--input-faults", out.settings.has_input_faults,
-               "Also repeat a record of the input, make one unreadable, and add a partition")
-      ->needs(flag);
+               "Also repeat a record of the input, make one unreadable, and add a partition");
   app.add_option("--outside-port", out.outside_ports,
                  "Let the services reach a real server at this port of 127.0.0.1. It can be repeated.")
       ->allow_extra_args(false)
       ->option_text("PORT")
-      ->check(CLI::Range(1, 65535))
-      ->needs(flag);
-  add_machine_options(app, out, flag);
+      ->check(CLI::Range(1, 65535));
+  add_machine_options(app, out);
   app.add_option_function<std::string>(
          "--date", [&out](const std::string& text) { take_date(text, out); },
          "Start the clock at this date instead of 2020-01-01, for example so that a certificate is valid")
-      ->option_text("DATE")
-      ->needs(flag);
+      ->option_text("DATE");
   app.add_option("--spin-limit", out.spin_limit_s,
                  "Fail a run in which a thread computes for this CPU time without a system call (default 10)")
       ->option_text("SECONDS")
-      ->check(CLI::Range(1, 86'400))
-      ->needs(flag);
-  const auto add_size = [&app, flag](const char* name, std::uint64_t& size_mib, const char* help) {
-    app.add_option(name, size_mib, help)->option_text("MIB")->check(CLI::Range(1, 1 << 30))->needs(flag);
+      ->check(CLI::Range(1, 86'400));
+  const auto add_size = [&app](const char* name, std::uint64_t& size_mib, const char* help) {
+    app.add_option(name, size_mib, help)->option_text("MIB")->check(CLI::Range(1, 1 << 30));
   };
   add_size("--memory-limit", out.memory_limit_mib,
            "Fail a run in which an instance uses more (default 4096)");
@@ -377,7 +312,7 @@ void add_output_options(CLI::App& app, ExploreArguments& out) {
       ->capture_default_str();
   app.add_option("--language", out.language,
                  "Language of the rules to paste: python, java, node, go, cpp or http. By default it is the "
-                 "command's")
+                 "service's")
       ->option_text("NAME")
       ->check(CLI::IsMember({"python", "java", "node", "go", "cpp", "http"}));
   app.add_flag("--json", out.json, "Print the result as one JSON object")->excludes("--list", "--recording");
@@ -386,23 +321,13 @@ void add_output_options(CLI::App& app, ExploreArguments& out) {
       ->excludes("--list", "--recording");
 }
 
-void add_real_time_options(CLI::App& app, ExploreArguments& out) {
-  app.option_defaults()->group(kOlderFeatures);
-  add_skip_options(app, out.skip);
-  app.add_option(
-         "--test-name", out.test_name,
-         "For framework plug-ins: use a folder of this name below --out, and end with the parent process")
-      ->option_text("NAME");
-}
-
 void add_options(CLI::App& app, ExploreArguments& out, VerdictWords& promises) {
   add_fault_options(app, out);
   add_verdict_options(app, out, promises);
   add_cluster_options(app, out);
   add_run_options(app, out);
-  add_virtual_time_options(app, out);
+  add_simulation_options(app, out);
   add_output_options(app, out);
-  add_real_time_options(app, out);
   for (const char* name :
        {"--jobs", "--seed", "--time", "--timeout", "--repeats", "--shard", "--out", "--language", "--junit"})
     app.get_option(name)->take_last();
@@ -421,8 +346,8 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
                                          const std::string& more_options) {
   ExploreArguments out;
   CLI::App app(
-      "Find the faults that your service does not survive. Most searches need only --virtual-time, "
-      "--service, input from --load or --test, and --check for effects outside topics.",
+      "Find the faults that your service does not survive. Most searches need only --service, input from "
+      "--load or --test, and --check for effects outside topics.",
       "wavetank explore");
   app.formatter(std::make_shared<HelpFormatter>());
   app.footer(kExploreExamples);
@@ -436,10 +361,15 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
     return failed;
   };
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
-  if (dashes != arguments.end()) out.command.assign(dashes + 1, arguments.end());
+  std::string command;
+  for (auto word = dashes; word != arguments.end() && ++word != arguments.end();)
+    command += (command.empty() ? "" : " ") + shell_quoted(*word);
   arguments.erase(dashes, arguments.end());
-  const std::optional<std::vector<std::string>> more = split_words(more_options);
-  if (!more) return wrong_usage(std::string(kExploreOptionsVariable) + " has a quote that is not closed.");
+  const std::optional<std::vector<std::string>> more = shell_words(more_options);
+  if (!more)
+    return wrong_usage(std::string(kExploreOptionsVariable) +
+                       " is no line of words for a shell. Close each quote, and put a $, a bracket or an "
+                       "operator in single quotes.");
   arguments.insert(arguments.end(), more->begin(), more->end());
   std::reverse(arguments.begin(), arguments.end());
   try {
@@ -454,7 +384,7 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   }
   if (const Status valid = take_promises(promises, out.settings.promises); !valid.ok())
     return wrong_usage(std::string(message_of(valid)));
-  if (out.virtual_time && app.count("--jobs") == 0) {
+  if (app.count("--jobs") == 0) {
     out.settings.jobs = std::min(usable_cores(), kMostJobs);
     out.settings.may_lower_jobs = true;
   }
@@ -476,28 +406,21 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
       *more, [](const std::string& word) { return word == "--check" || word.starts_with("--check="); }));
   const std::span checks(promises.checks);
   out.check = joined_checks(replacing > 0 && replacing < checks.size() ? checks.last(replacing) : checks);
-  for (const auto& [name, command] : {std::pair("--test", &out.test), std::pair("--ready", &out.ready)}) {
-    if (app.count(name) > 0 && is_blank(*command))
-      return wrong_usage(std::string(name) + " needs a command.");
+  for (const auto& [name, script] : {std::pair("--test", &out.test), std::pair("--ready", &out.ready)}) {
+    if (app.count(name) > 0 && is_blank(*script)) return wrong_usage(std::string(name) + " needs a command.");
   }
-  if (out.settings.has_late_input && out.command.empty() && out.load.empty())
-    return wrong_usage("--late-input needs input from --load or from a command after '--'.");
-  if (services.size() > 1 && !out.virtual_time) {
-    services.erase(services.begin(), services.end() - 1);
-    out.warnings.emplace_back("Only the last --service is started. Several need --virtual-time.");
-  }
-  out.settings.tries_other_classes =
-      app.count("--seed") > 0 && out.virtual_time && out.settings.debugger.empty();
+  if (!command.empty()) out.test = out.test.empty() ? command : command + " || exit; " + out.test;
+  if (out.settings.has_late_input && out.load.empty())
+    return wrong_usage("--late-input needs input from --load.");
+  out.settings.tries_other_classes = app.count("--seed") > 0 && out.settings.debugger.empty();
   if (out.is_isolated && (!out.outside_ports.empty() || !out.outside_paths.empty()))
     return wrong_usage("--isolated lets nothing out, so it excludes --outside-port and --outside-path.");
-  if (app.count("--seed") > 0 && !out.virtual_time)
-    out.serve_options.insert(out.serve_options.end(), {"--seed", std::to_string(out.settings.seed)});
-  if (!out.test_name.empty()) out.settings.out += "/" + folder_name(out.test_name);
   const bool runs_nothing = !out.merged.empty() || !out.recording.empty();
-  if (runs_nothing && !out.command.empty()) return wrong_usage("--merge and --recording take no command.");
-  if (!runs_nothing && out.command.empty() && !out.virtual_time)
+  if (runs_nothing && !command.empty()) return wrong_usage("--merge and --recording take no command.");
+  if (!runs_nothing && services.empty())
     return wrong_usage(
-        "Name the test's command after '--', as in 'wavetank explore -- pytest test_orders.py'.");
+        "Name the service with --service. For a test that has its clients in its own process, see 'wavetank "
+        "test --faults'.");
   std::vector<std::string> serve = out.serve_options;
   serve.insert(serve.begin(), "serve");
   const Arguments parsed = parse_arguments(serve);

@@ -5,22 +5,18 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/clock_command.h"
 #include "harness/process/services/run_settings.h"
 #include "harness/search/settings.h"
 
 namespace wt::harness::cli {
 
 struct ExploreArguments {
-  std::vector<std::string> command;
   std::vector<std::string> serve_options;  // for the cluster of each run
   search::Settings settings;
   std::vector<std::string> services;  // These and the next three are shell commands.
   std::string check;
   std::string test;
   std::string ready;
-  SkipArguments skip;
-  bool virtual_time = false;
   std::vector<std::string> load;
   bool postgres = false;
   std::vector<std::string> peers;  // These and the preparations are shell commands.
@@ -33,9 +29,7 @@ struct ExploreArguments {
   std::int64_t spin_limit_s = 0;  // For these three, 0 stands for the default.
   std::uint64_t memory_limit_mib = 0;
   std::uint64_t file_limit_mib = 0;
-  std::vector<std::string> warnings;
-  std::string test_name;  // A framework plug-in sets it.
-  std::string language;   // empty: it follows from the command
+  std::string language;  // empty: it follows from the services
   bool json = false;
   std::string junit;
   std::string known;
@@ -48,17 +42,15 @@ struct ExploreArguments {
 };
 
 inline constexpr int kExitFailsWithoutFaults = 4;
-inline constexpr int kExitNeverConnects = 8;
 inline constexpr int kExitNeverEnds = 9;
 inline constexpr int kExitNoService = 10;
 inline constexpr int kExitInconclusive = 11;
 inline constexpr int kExitInterrupted = 130;
 
-// It holds further options, for an exploration that a test framework starts.
+// It holds further options, for a search that a script or a build tool starts.
 inline constexpr const char* kExploreOptionsVariable = "WAVETANK_EXPLORE_OPTIONS";
 
-// `arguments` are those after "explore". `more_options` is split at spaces outside quotes and has the last
-// word.
+// `arguments` are those after "explore". `more_options` is split as by a shell, and has the last word.
 ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
                                          const std::string& more_options = "");
 

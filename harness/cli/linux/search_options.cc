@@ -79,9 +79,9 @@ int exit_code_for(const search::Summary& summary) {
 
 int exit_code_for(const search::SearchError& error) {
   // These are in the order of SearchError::Reason.
-  constexpr std::array kCodes = {kExitUsage,     kExitUsage,      kExitFailsWithoutFaults, kExitNeverConnects,
-                                 kExitNeverEnds, kExitNoService,  kExitNoCommand,          kExitInconclusive,
-                                 kExitDied,      kExitInterrupted};
+  constexpr std::array kCodes = {kExitUsage,      kExitFailsWithoutFaults, kExitNeverEnds,
+                                 kExitNoService,  kExitInconclusive,       kExitDied,
+                                 kExitInterrupted};
   return kCodes.at(static_cast<std::size_t>(error.reason));
 }
 

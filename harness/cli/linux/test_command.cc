@@ -20,7 +20,6 @@
 #include "harness/host/system/linux/process_tree.h"
 #include "harness/host/system/posix/spawn.h"
 #include "harness/host/system/resources.h"
-#include "harness/host/system/shared_clock.h"
 #include "harness/host/system/test_run.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/program.h"
@@ -229,7 +228,7 @@ int run_fault_search(TestArguments& arguments) {
   summary.repeat_tail = repeat.tail;
   summary.shard = settings.shard;
   summary.shards = settings.shards;
-  summary.virtual_time = run.is_isolated = true;
+  run.is_isolated = true;
   const std::optional<search::SearchError> error = launch::search_faults(run, settings, summary);
   if (error && !error->message.empty()) {
     launch::tell_user(error->message);
@@ -273,6 +272,10 @@ int run_test_arguments(TestArguments& arguments) {
 
 }  // namespace
 
+const char* summary_of_linux_command(const char* summary) {
+  return summary;
+}
+
 int run_test_command(std::vector<std::string> command_line) {
   TestArguments arguments;
   arguments.run.date_ns = next_noon_ns();
@@ -307,9 +310,6 @@ int run_test_command(std::vector<std::string> command_line) {
     launch::tell_user(replace_this_process(arguments.run.command));
     return launch::kExitNotFound;
   }
-  if (process_wall_clock().is_shared())
-    return refuse_test_usage(
-        "'wavetank test' has a clock of its own. Leave out 'wavetank clock' or --skip-idle.");
   return run_test_arguments(arguments);
 }
 

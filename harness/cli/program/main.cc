@@ -1,7 +1,6 @@
 // The `wavetank` program: parses its arguments and runs one command.
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
 #include <string_view>
 
 #include "harness/cli/commands.h"
@@ -20,8 +19,6 @@ static int run(const Arguments& arguments) {
   switch (arguments.command) {
     case Arguments::Command::serve:
       return wt::harness::cli::serve(arguments.serve);
-    case Arguments::Command::clock:
-      return wt::harness::cli::run_on_clock(arguments.clock);
     case Arguments::Command::dump:
       return wt::harness::cli::dump(arguments.dump);
     case Arguments::Command::replay:
@@ -59,24 +56,10 @@ static int run(const Arguments& arguments) {
   return arguments.exit_code;
 }
 
-// The packages and the shared clock read this variable, and all of them start this program.
-static bool has_known_compat() {
-  const char* const chosen = std::getenv("WAVETANK_COMPAT");
-  const std::string_view value = chosen == nullptr ? "" : chosen;
-  return value.empty() || value == "0" || value == "3" || value == "4";
-}
-
 int main(int argc, char** argv) {
   wt::harness::prepare_standard_streams();
-  if (!has_known_compat()) {
-    std::fputs(
-        "wavetank: WAVETANK_COMPAT must be 3 for version 0.3.0 and earlier ones, or 4 for version 0.4.0.\n",
-        stderr);
-    return wt::harness::cli::kExitUsage;
-  }
   const bool explores = argc > 1 && std::string_view(argv[1]) == "explore";
-  if (explores && std::count(argv, argv + argc, std::string_view("--virtual-time")) > 0)
-    wt::harness::cli::pool_small_objects();
+  if (explores) wt::harness::cli::pool_small_objects();
   const bool tests = argc > 1 && std::string_view(argv[1]) == "test";
   const int code = tests      ? wt::harness::cli::run_test_command({argv + 2, argv + argc})
                    : explores ? wt::harness::cli::run_explore({argv + 2, argv + argc})

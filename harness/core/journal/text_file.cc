@@ -51,7 +51,6 @@ StatusOr<std::string> read_text_file(const std::string& path) {
   TextReader reader(file, kMostTextFile_bytes);
   std::string text;
   for (std::string_view piece = reader.next_piece(); !piece.empty(); piece = reader.next_piece()) {
-    if (piece.find('\0') != std::string_view::npos) return unreadable("it is not a text file");
     if (!size.ok()) return size;
     text += piece;
   }

@@ -24,7 +24,7 @@ inline constexpr std::size_t kMostTextFile_bytes = std::size_t{256} << 20;
 Status open_text_file(const std::string& path, std::ifstream& file);
 // Rejects a file that is larger than kMostTextFile_bytes. A pipe has no size, so its reader needs that limit.
 Status check_text_size(const std::string& path);
-// The whole text, in which lines end with LF or CRLF. A file with a NUL character is rejected.
+// The whole text, in which lines end with LF or CRLF.
 StatusOr<std::string> read_text_file(const std::string& path);
 
 class TextReader {

@@ -14,7 +14,7 @@ class WallClock {
   // Since 1970.
   virtual TimeNs unix_ns() = 0;
 
-  // A shared clock is also that of the clients, and jumps when they idle (docs/reference/skip-idle.md).
+  // A shared clock is also that of the clients, and jumps when they idle, as under `wavetank test`.
   virtual bool is_shared() { return false; }
   // The sum of its jumps so far.
   virtual DurationNs skipped_ns() { return 0; }

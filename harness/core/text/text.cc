@@ -12,14 +12,6 @@
 namespace wt::harness {
 namespace {
 
-std::uint32_t code_point_of(std::string_view character) {
-  if (character.size() == 1) return static_cast<std::uint8_t>(character[0]);
-  std::uint32_t point = static_cast<std::uint8_t>(character[0]) & (0x7FU >> character.size());
-  for (const char byte : character.substr(1))
-    point = (point << 6) | (static_cast<std::uint8_t>(byte) & 0x3FU);
-  return point;
-}
-
 bool needs_escape(std::uint32_t point) {
   const bool is_control = point < 0x20 || (point >= 0x7F && point <= 0x9F);
   const bool is_illegal_in_xml = point == 0xFFFE || point == 0xFFFF;
@@ -42,7 +34,7 @@ std::string escape_of(std::string_view character, TextForm form) {
   if (character == "\t") return "\\t";
   // What a shell makes of \u depends on its locale.
   if (form == TextForm::literal || (form != TextForm::shell && character.size() > 1))
-    return hex_escape("\\u%04x", code_point_of(character));
+    return hex_escape("\\u%04x", first_code_point(character));
   std::string out;
   for (const char byte : character) out += hex_escape("\\x%02x", static_cast<std::uint8_t>(byte));
   return out;
@@ -57,7 +49,7 @@ std::string escaped(std::string_view text, TextForm form) {
   while (!text.empty()) {
     const std::size_t length = utf8_length(text);
     const std::string_view character = text.substr(0, std::max<std::size_t>(length, 1));
-    if (length == 0 || needs_escape(code_point_of(character))) {
+    if (length == 0 || needs_escape(first_code_point(character))) {
       out += escape_of(character, form);
     } else {
       out += character;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/host/session/agent.h"
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/json_fields.h"
@@ -16,7 +17,6 @@
 namespace wt::harness {
 namespace {
 
-using Event = ProcessEvent::Kind;
 namespace json = cluster::json;
 
 constexpr std::size_t kMostPeers = 100'000;
@@ -62,33 +62,30 @@ std::int64_t sum_of_acknowledged(cluster::Cluster& cluster) {
   return sum;
 }
 
+void warn_unstartable() {
+  std::fputs("wavetank: a rule asks to restart a client that has no command line of its own\n", stderr);
+}
+
 }  // namespace
 
 bool ClientProcesses::Peer::belongs_to(int process) const {
   return pid == process || std::count(ancestors.begin(), ancestors.end(), process) > 0;
 }
 
-ClientProcesses& ClientProcesses::install(Driver& driver, cluster::Cluster& cluster,
-                                          ClientProcessOptions options) {
+void ClientProcesses::install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options) {
   if (options.root == 0) options.root = ::getpid();
-  const auto processes = std::make_shared<ClientProcesses>(driver, cluster, std::move(options));
-  driver.set_plugin(processes);
-  return *processes;
+  driver.set_plugin(std::make_shared<ClientProcesses>(driver, cluster, options));
 }
 
 ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options)
-    : driver_(driver), cluster_(cluster), options_(std::move(options)) {
+    : driver_(driver), cluster_(cluster), options_(options) {
   cluster_.rules().set_listener([this](const FaultNotice& notice) {
     const std::lock_guard lock(mutex_);
     switch (notice.kind) {
       case FaultNotice::Kind::hit:
-        if (options_.generations.contains(notice.rule)) hit_connections_[notice.rule] = notice.connection;
-        if (!options_.supervise) break;
-        supervise(main_process(signal_target(notice.connection), notice.rule));
-        note_pulsar_openers();
         break;
       case FaultNotice::Kind::kill:
-        kill(notice.connection, notice.rule, notice.restart);
+        kill(notice.connection, notice.restart);
         break;
       case FaultNotice::Kind::pause:
         pause(notice.connection, notice.rule, notice.restart);
@@ -98,7 +95,6 @@ ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, Clie
         break;
     }
   });
-  if (options_.on_poll) supervisor_ = std::thread([this] { run(); });
 }
 
 void ClientProcesses::on_accept(ConnectionId connection, int descriptor) {
@@ -108,7 +104,6 @@ void ClientProcesses::on_accept(ConnectionId connection, int descriptor) {
   Peer& accepted = peers_[connection];
   accepted.ends = ends_of(descriptor);
   if (accepted.ends) accepted.server_port = ntohs(accepted.ends->server_port);
-  if (options_.on_event) find_owners();
 }
 
 void ClientProcesses::on_finish() {
@@ -123,15 +118,6 @@ void ClientProcesses::on_finish() {
 }
 
 // --- on the driver's thread ---
-
-void ClientProcesses::kill_client_of(std::uint32_t rule) {
-  const std::lock_guard lock(mutex_);
-  kill(hit_connections_[rule], rule, true);
-}
-
-void ClientProcesses::emit(Event kind, int pid, ConnectionId connection) const {
-  if (options_.on_event) options_.on_event({kind, pid, connection});
-}
 
 // Looks for the process behind each connection that has not been looked up yet.
 void ClientProcesses::find_owners() {
@@ -151,7 +137,6 @@ void ClientProcesses::find_owners() {
         if (found.empty()) continue;
         peers_[found.mapped()].pid = pid;
         peers_[found.mapped()].ancestors = ancestors_of(pid);
-        emit(Event::connected, pid, found.mapped());
       }
     }
   };
@@ -161,8 +146,10 @@ void ClientProcesses::find_owners() {
 
 bool ClientProcesses::may_signal(int pid) const {
   if (children_.contains(pid)) return true;
+  if (options_.spares_children && state_of_process(pid).value_or(ProcessState{}).parent == ::getpid())
+    return false;
   return pid != 0 && pid != ::getpid() && !descends_from(::getpid(), pid) &&
-         !(options_.is_spared && options_.is_spared(pid)) && descends_from(pid, options_.root);
+         descends_from(pid, options_.root);
 }
 
 // Returns 0 unless the process behind the connection may be signalled.
@@ -173,16 +160,13 @@ int ClientProcesses::signal_target(ConnectionId connection) {
 }
 
 // Returns the process whose start brings the client back, or 0 when that would start the test again.
-int ClientProcesses::main_process(int client, std::uint32_t rule) const {
-  if (client == 0) return 0;
+int ClientProcesses::main_process(int client) const {
   std::vector<int> lineage = ancestors_of(client);
   lineage.insert(lineage.begin(), client);
   for (const int pid : lineage) {
     if (children_.contains(pid)) return pid;
   }
-  const auto known = options_.generations.find(rule);
-  const auto generations = static_cast<std::size_t>(known == options_.generations.end() ? 0 : known->second);
-  const int origin = generations < lineage.size() ? origin_of(lineage[generations]) : 0;
+  const int origin = origin_of(client);
   return may_signal(origin) ? origin : 0;
 }
 
@@ -193,7 +177,7 @@ ClientProcesses::Supervised* ClientProcesses::supervise(int pid) {
     }
   }
   const std::optional<ProcessState> state = state_of_process(pid);
-  std::optional<Launch> launch = options_.launch_of(pid);
+  std::optional<Launch> launch = launch_of(pid);
   if (!state || !launch || services_.size() >= kMostSupervised) return nullptr;
   Supervised& service = services_.emplace_back();
   service.launch = std::move(*launch);
@@ -202,13 +186,12 @@ ClientProcesses::Supervised* ClientProcesses::supervise(int pid) {
   return &service;
 }
 
-void ClientProcesses::kill(ConnectionId connection, std::uint32_t rule, bool restart) {
+void ClientProcesses::kill(ConnectionId connection, bool restart) {
   const int pid = signal_target(connection);
-  emit(pid == 0 ? Event::spared : Event::killed, pid, connection);
   if (pid == 0) return warn_spared();
-  const int main = restart ? main_process(pid, rule) : 0;
+  const int main = restart ? main_process(pid) : 0;
   if (supervise(main) == nullptr) {
-    if (restart) warn_unstartable(pid);
+    if (restart) warn_unstartable();
     ::kill(pid, SIGKILL);
     return;
   }
@@ -223,13 +206,12 @@ void ClientProcesses::kill(ConnectionId connection, std::uint32_t rule, bool res
 void ClientProcesses::pause(ConnectionId connection, std::uint32_t rule, bool restart) {
   const int pid = signal_target(connection);
   const std::optional<ProcessState> state = state_of_process(pid);
-  emit(state ? Event::paused : Event::spared, pid, connection);
   if (!state) return warn_spared();
   ::kill(pid, SIGSTOP);
   paused_[connection] = {pid, state->start_ticks};
   if (!restart) return;
-  Supervised* const service = supervise(main_process(pid, rule));
-  if (service == nullptr) return warn_unstartable(pid);
+  Supervised* const service = supervise(main_process(pid));
+  if (service == nullptr) return warn_unstartable();
   takeovers_.push_back({service, pid, rule});
 }
 
@@ -240,16 +222,6 @@ void ClientProcesses::resume(ConnectionId connection) {
   const std::optional<ProcessState> state = state_of_process(instance.pid);
   if (!state || state->start_ticks != instance.start_ticks) return;
   ::kill(instance.pid, SIGCONT);
-  emit(Event::resumed, instance.pid, connection);
-}
-
-// A coordinator forgets in a failover who has opened its transactions, so this is noted before each fault.
-void ClientProcesses::note_pulsar_openers() {
-  std::map<std::string, ConnectionId> openers = cluster::pulsar_transaction_openers(cluster_);
-  for (auto& [id, connection] : openers) {
-    if (connection == 0) connection = pulsar_openers_[id];
-  }
-  pulsar_openers_ = std::move(openers);
 }
 
 void ClientProcesses::warn_spared() {
@@ -260,21 +232,12 @@ void ClientProcesses::warn_spared() {
       stderr);
 }
 
-void ClientProcesses::warn_unstartable(int pid) {
-  emit(Event::unstartable, pid);
-  std::fputs("wavetank: a rule asks to restart a client that has no command line of its own\n", stderr);
-}
-
 // --- on the supervisor's thread ---
 
 // Returns false when the run has ended.
 bool ClientProcesses::sleep(std::chrono::milliseconds duration) {
   std::unique_lock lock(mutex_);
   return !finishing_.wait_for(lock, duration, [this] { return finished_; });
-}
-
-void ClientProcesses::post(const ProcessEvent& event) {
-  if (options_.on_event) driver_.post([this, event] { options_.on_event(event); });
 }
 
 void ClientProcesses::run() {
@@ -286,8 +249,6 @@ void ClientProcesses::run() {
       for (Supervised& service : services_) services.push_back(&service);
       takeovers.swap(takeovers_);
     }
-    if (options_.on_poll) options_.on_poll();
-    follow_requests(services);
     for (const Takeover& takeover : takeovers) take_over(takeover);
     for (Supervised* service : services) check(*service);
   }
@@ -298,30 +259,6 @@ void ClientProcesses::run() {
   }
 }
 
-void ClientProcesses::follow_requests(const std::vector<Supervised*>& services) {
-  const bool wanted = !options_.services.empty() && options_.wants_service();
-  while (wanted && declared_.size() < options_.services.size()) {
-    std::unique_lock lock(mutex_);
-    Supervised& service = services_.emplace_back();
-    service.launch = options_.services[declared_.size()];
-    declared_.insert(&service);
-    lock.unlock();
-    start_instance(service);
-  }
-  // SIGKILL counts as a stop on purpose, so the service does not come back.
-  for (const Supervised* service : declared_) {
-    if (wanted) break;
-    for (const Instance& instance : service->instances) kill_tree(instance.pid);
-  }
-  if (!options_.wants_restart || !options_.wants_restart()) return;
-  for (Supervised* service : services) {
-    if (!service->instances.empty() || service->stopped == 0 || service->restarts++ >= kMostRestarts)
-      continue;
-    end_sessions(std::exchange(service->stopped, 0));
-    start_instance(*service);
-  }
-}
-
 // Only this thread changes the instances of a service after its creation, so it reads them without the mutex.
 void ClientProcesses::check(Supervised& service) {
   for (const Instance instance : std::vector<Instance>(service.instances)) {
@@ -329,30 +266,17 @@ void ClientProcesses::check(Supervised& service) {
     const bool collected = !state || state->start_ticks != instance.start_ticks;
     if (!collected && !state->ended) continue;
     bool killed = false;
-    bool connected = false;
     {
       const std::lock_guard lock(mutex_);
       std::erase_if(service.instances, [&](const Instance& other) { return other.pid == instance.pid; });
       if (children_.erase(instance.pid) > 0) ::waitpid(instance.pid, nullptr, 0);
       killed = killed_.erase(instance.pid) > 0;
-      connected = std::any_of(peers_.begin(), peers_.end(),
-                              [&](const auto& peer) { return peer.second.belongs_to(instance.pid); });
     }
-    const auto is_teardown = [this] {
-      return !sleep(kTeardownGrace) || (options_.test_has_ended && options_.test_has_ended());
-    };
-    if (!killed && (collected ? is_teardown() : was_stopped_on_purpose(state->wait_status))) {
-      service.stopped = instance.pid;
-      if (!connected) post({Event::exited, instance.pid});
+    if (!killed && (collected ? !sleep(kTeardownGrace) : was_stopped_on_purpose(state->wait_status)))
       continue;
-    }
-    if (!killed) post({Event::exited, instance.pid});
-    // Requests that the process sent before it died are handled first. A declared service starts before the
-    // test has prepared its topics and tables, so it gets longer after each failure.
-    const bool backs_off = declared_.contains(&service) && !killed;
-    if (!sleep(kPollInterval * (backs_off ? 1 << std::min(service.restarts, 5) : 1))) return;
+    // Requests that the process sent before it died are handled first.
+    if (!sleep(kPollInterval)) return;
     end_sessions(instance.pid);
-    if (killed && declared_.contains(&service)) service.restarts = 0;
     if (service.instances.empty() && service.restarts++ < kMostRestarts) start_instance(service);
   }
 }
@@ -390,8 +314,7 @@ std::set<std::string> ClientProcesses::end_sessions(int pid) {
       groups.insert(member.first);
       commands.push_back({{"do", "expire_member"}, {"group", member.first}, {"member", member.second}});
     }
-    note_pulsar_openers();
-    std::map<std::string, ConnectionId> transactions = pulsar_openers_;
+    std::map<std::string, ConnectionId> transactions = cluster::pulsar_transaction_openers(cluster_);
     transactions.insert(speakers.transactions.begin(), speakers.transactions.end());
     for (const auto& [id, connection] : transactions) {
       if (is_own(connection)) commands.push_back({{"do", "abort_transaction"}, {"transaction", id}});
@@ -425,11 +348,21 @@ bool ClientProcesses::close_pulsar_connections(int pid) {
 void ClientProcesses::start_instance(Supervised& service) {
   const std::lock_guard lock(mutex_);
   if (finished_) return;
-  const int pid = start_process(service.launch, options_.output);
-  if (pid < 0) return post({Event::unstartable});
+  const int pid = start_process(service.launch);
+  if (pid < 0) return;
   children_.insert(pid);
   service.instances.push_back({pid, state_of_process(pid).value_or(ProcessState{}).start_ticks});
-  post({Event::started, pid, 0, declared_.contains(&service)});
+}
+
+void watch_client_processes(Driver& driver, cluster::Cluster& cluster) {
+  ClientProcesses::install(driver, cluster);
+}
+
+Status watch_clients_of_server(Session& session, bool is_fixture) {
+  return session.driver().call([&] {
+    ClientProcesses::install(session.driver(), session.simulated().cluster(),
+                             {.root = is_fixture ? ::getppid() : 0, .spares_children = true});
+  });
 }
 
 }  // namespace wt::harness

@@ -1,5 +1,4 @@
-#include "harness/embed/agent/test_agent.h"
-
+// The part of `wavetank test --faults` that runs beside each cluster. search/test_folder.h lists its files.
 #include <unistd.h>
 
 #include <filesystem>
@@ -9,6 +8,7 @@
 
 #include "harness/core/runner/wall_clock.h"
 #include "harness/core/simulation/rule_request.h"
+#include "harness/host/session/agent.h"
 #include "harness/host/system/clock_link.h"
 #include "harness/host/system/test_run.h"
 #include "harness/process/faults/fault.h"
@@ -37,7 +37,7 @@ bool has_pending_markers(cluster::Cluster& cluster) {
 // It has no thread of its own, so a run takes the course of that without faults until the first one fires.
 class TestAgent final : public Agent {
  public:
-  TestAgent(SessionOptions& options, std::unique_ptr<Agent> inner) : inner_(std::move(inner)) {
+  explicit TestAgent(SessionOptions& options) {
     const json::value plan = parse_or_null(read_file(kTestFolder + "/clusters.json"));
     if (!plan.is_object() || options.clock == ClockMode::virtual_time) return;
     const std::size_t number = claim_cluster_number(kTestFolder).value_or(0);
@@ -48,33 +48,7 @@ class TestAgent final : public Agent {
       options.recording = {RecordingOptions::Where::file, folder_ + "/run.wtj"};
   }
 
-  Status attach(Session& session, bool fixture, const std::vector<std::string>& variables) override {
-    join(session);
-    return inner_->attach(session, fixture, variables);
-  }
-  Status attach_embedded(Session& session) override {
-    join(session);
-    return inner_->attach_embedded(session);
-  }
-  void wait_for_ending() const override { inner_->wait_for_ending(); }
-
- private:
-  cluster::Cluster& cluster() { return core_->simulated().cluster(); }
-  void note(const json::object& event) const {
-    std::ofstream(folder_ + "/events", std::ios::app) << json::serialize(event) << '\n';
-  }
-  // A test may poll its records.
-  void tell_moment(const char* moment) {
-    if (std::exchange(last_moment_, moment) != moment || moment == kFaultMoment) note_moment(moment);
-  }
-  void execute(const json::object& command) {
-    core_->runner().execute(json::serialize(command), [](const StatusOr<std::string>&) {});
-  }
-  void after_each_turn(const std::function<void()>& look) {
-    core_->runner().watch([look] { return look(), false; }, kNever_ns, [](const StatusOr<bool>&) {});
-  }
-
-  void join(Session& session) {
+  void join(Session& session) override {
     if (session.options().clock == ClockMode::virtual_time) return;
     core_ = &session.core();
     if (folder_.empty())
@@ -95,6 +69,22 @@ class TestAgent final : public Agent {
           });
         })
         .IgnoreError();
+  }
+
+ private:
+  cluster::Cluster& cluster() { return core_->simulated().cluster(); }
+  void note(const json::object& event) const {
+    std::ofstream(folder_ + "/events", std::ios::app) << json::serialize(event) << '\n';
+  }
+  // A test may poll its records.
+  void tell_moment(const char* moment) {
+    if (std::exchange(last_moment_, moment) != moment || moment == kFaultMoment) note_moment(moment);
+  }
+  void execute(const json::object& command) {
+    core_->runner().execute(json::serialize(command), [](const StatusOr<std::string>&) {});
+  }
+  void after_each_turn(const std::function<void()>& look) {
+    core_->runner().watch([look] { return look(), false; }, kNever_ns, [](const StatusOr<bool>&) {});
   }
 
   static bool has_fixed_port(const SessionOptions& options) {
@@ -178,7 +168,6 @@ class TestAgent final : public Agent {
     }
   }
 
-  const std::unique_ptr<Agent> inner_;
   SessionCore* core_ = nullptr;
   std::string folder_;  // It is empty in a survey.
   std::int64_t requests_ = requests_in_test_run();
@@ -198,10 +187,13 @@ class TestAgent final : public Agent {
 };
 
 }  // namespace
+}  // namespace wt::harness::search
 
-std::unique_ptr<Agent> join_test_search(SessionOptions& options, std::unique_ptr<Agent> agent) {
-  if (!is_in_test_run() || !file_exists(kTestFolder + "/clusters.json")) return agent;
-  return std::make_unique<TestAgent>(options, std::move(agent));
+namespace wt::harness {
+
+std::unique_ptr<Agent> make_agent(SessionOptions& options) {
+  if (!is_in_test_run() || !search::file_exists(search::kTestFolder + "/clusters.json")) return nullptr;
+  return std::make_unique<search::TestAgent>(options);
 }
 
-}  // namespace wt::harness::search
+}  // namespace wt::harness

@@ -49,16 +49,6 @@ std::string url_or_warning(detail::ClusterImpl& cluster, const std::string& meth
   return url;
 }
 
-// It is no warning, because wavetank::rdkafka works with any address, also in a strict run.
-std::string address_or_notice(detail::ClusterImpl& cluster, std::string address) {
-  if (address.empty()) cluster.has_given_empty_address = true;
-  static std::atomic<bool> has_noticed = false;
-  if (address.empty() && !has_noticed.exchange(true))
-    std::fprintf(stderr, "wavetank: Kafka's address is empty, which only wavetank::rdkafka accepts: %s\n",
-                 kNoSockets);
-  return address;
-}
-
 void check_recording(const wt::Status& status) {
   if (status.ok()) return;
   const bool none = status.code() == wt::StatusCode::kFailedPrecondition;
@@ -113,7 +103,7 @@ Cluster::~Cluster() {
 
 std::string Cluster::kafka_bootstrap() const {
   const auto impl = impl_;
-  return address_or_notice(*impl, impl->session().bootstrap());
+  return url_or_warning(*impl, "kafka_bootstrap", impl->session().bootstrap());
 }
 
 std::string Cluster::pulsar_url() const {
@@ -146,7 +136,7 @@ std::string Cluster::tls_client_file() const {
 std::string Cluster::broker_address(int id) const {
   const auto impl = impl_;
   for (const wt::harness::BrokerAddress& address : impl->session().addresses()) {
-    if (address.broker == id) return address_or_notice(*impl_, address.address);
+    if (address.broker == id) return url_or_warning(*impl_, "broker_address", address.address);
   }
   no_broker(id);
 }

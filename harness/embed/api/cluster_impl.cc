@@ -31,16 +31,6 @@ std::string Error::control_code() const {
   return control_code_ == nullptr ? detail::printed(code_) : *control_code_;
 }
 
-void Error::explain_timed_out() noexcept {
-  static std::atomic<bool> has_explained = false;
-  if (has_explained.exchange(true)) return;
-  std::fputs(
-      "wavetank: note: A server is down, for which Error::code() is timed_out and never "
-      "ErrorCode::unavailable. "
-      "To tell it from a timeout, compare control_code() with \"unavailable\".\n",
-      stderr);
-}
-
 namespace detail {
 namespace {
 
@@ -143,7 +133,7 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
   const auto observer =
       start ? std::make_shared<wt::harness::check::Witness>(session_->simulated().cluster(), *history)
             : nullptr;
-  if (const wt::Status attached = agent_->attach_embedded(*session_); !attached.ok()) raise(attached);
+  if (agent_ != nullptr) agent_->join(*session_);
   if (options.timeline) display_ = std::make_unique<Display>(*session_);
   for (const auto& [name, spec] : options.topics)
     unwrap(session_->execute_at_start(request_text(topic_request(name, spec))));
@@ -163,7 +153,6 @@ ClusterImpl::~ClusterImpl() {
     return;
   }
   print_failures(*session_, finding_read_);
-  agent_->wait_for_ending();
   session_->stop();
 }
 

@@ -141,7 +141,7 @@ json::array next_step(const std::vector<TopicRecord>& records, std::size_t first
 
 }  // namespace
 
-bool detail::has_same_content(const TopicRecord& one, const TopicRecord& other) {
+bool operator==(const TopicRecord& one, const TopicRecord& other) {
   // A record that is still to be encoded has only its JSON text.
   return one.value == other.value && (one.value || one.value_json == other.value_json) &&
          one.key == other.key && (one.key || one.key_json == other.key_json) &&
@@ -160,8 +160,9 @@ void detail::ClusterImpl::await_leaders(const std::string& topic) {
   if (options().real_delays) (void)wait_until(leaders_are_open, std::chrono::seconds(1), false);
 }
 
-std::vector<TopicRecord> Cluster::write_all(const std::string& topic, std::vector<TopicRecord> records) {
+std::vector<TopicRecord> Cluster::write(const std::string& topic, detail::RecordsToWrite content) {
   const auto impl = impl_;
+  std::vector<TopicRecord> records = content.take();
   // The command takes at least one record, and the query rejects an unknown topic as it would.
   if (records.empty()) impl->ask(json::object{{"get", "topic"}, {"topic", topic}});
   impl->await_leaders(topic);

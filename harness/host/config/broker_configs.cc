@@ -45,11 +45,6 @@ Status set_rack(cluster::ClusterOptions& options, std::string_view brokers, cons
   return ok_status();
 }
 
-std::string trimmed(std::string text) {
-  absl::StripAsciiWhitespace(&text);
-  return text;
-}
-
 // Returns whether an option of the cluster has taken the config.
 StatusOr<bool> take_option(SessionOptions& options, const std::string& name, const std::string& value) {
   if (name == config::broker::kMetricReporters.name) {
@@ -158,8 +153,8 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
 }  // namespace
 
 StatusOr<bool> apply_known_config(SessionOptions& options, const std::string& key, const std::string& value) {
-  const std::string name = trimmed(key);
-  const std::string text = trimmed(value);
+  const std::string name(absl::StripAsciiWhitespace(key));
+  const std::string text(absl::StripAsciiWhitespace(value));
   if (const std::size_t colon = name.find(':');
       colon != std::string::npos || name == config::broker::kBrokerRack.name) {
     const std::string of = colon == std::string::npos ? std::string() : name.substr(0, colon);
@@ -183,7 +178,9 @@ StatusOr<bool> apply_known_config(SessionOptions& options, const std::string& ke
 
 Status apply_broker_config(SessionOptions& options, const std::string& key, const std::string& value) {
   StatusOr<bool> known = apply_known_config(options, key, value);
-  if (known.ok() && !*known) known = set_table_option(options.cluster, trimmed(key), trimmed(value));
+  if (known.ok() && !*known)
+    known = set_table_option(options.cluster, std::string(absl::StripAsciiWhitespace(key)),
+                             std::string(absl::StripAsciiWhitespace(value)));
   if (!known.ok()) return known.status();
   if (*known) return ok_status();
   return bad_config("Kafka has no broker config '" + key + "', and Pulsar has no such setting." +

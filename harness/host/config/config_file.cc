@@ -6,11 +6,11 @@
 #include <span>
 #include <string_view>
 
-#include "absl/strings/ascii.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/text/text.h"
 #include "harness/host/config/env_values.h"
 #include "harness/host/config/kafka_image.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/pulsar/policies/broker_settings.h"
 
 namespace wt::harness {
@@ -37,18 +37,6 @@ std::string_view after_blanks(std::string_view text) {
 bool is_continued(std::string_view line) {
   const std::size_t backslashes = line.size() - (line.find_last_not_of('\\') + 1);
   return backslashes % 2 == 1;
-}
-
-void append_utf8(std::uint32_t code, std::string& out) {
-  // Half of a surrogate pair has no encoding in UTF-8.
-  if (code >= 0xD800 && code <= 0xDFFF) code = 0xFFFD;
-  if (code < 0x80) {
-    out += static_cast<char>(code);
-    return;
-  }
-  if (code >= 0x800) out += static_cast<char>(0xE0U | code >> 12U);
-  out += static_cast<char>(code < 0x800 ? 0xC0U | code >> 6U : 0x80U | (code >> 6U & 0x3FU));
-  out += static_cast<char>(0x80U | (code & 0x3FU));
 }
 
 // The name ends at the first '=', ':' or blank that is not escaped.
@@ -213,61 +201,6 @@ Status apply_properties(SessionOptions& options, const std::string& path,
   return applied.ok() ? applied : bad_config_file(path + ": " + std::string(message_of(applied)));
 }
 
-// Version 0.7.0 only took the outer quotes or the comment off a variable.
-std::string former_value(const std::string& text) {
-  if (!begins_with_quote(text)) return text.substr(0, text.find(" #"));
-  const std::size_t end = text.rfind(text.front());
-  return end == 0 ? text : text.substr(1, end - 1);
-}
-
-bool can_have_effect(const std::string& name) {
-  if (is_variable_name(name)) return is_of_kafka_image(name) || configures_image({{name, ""}});
-  SessionOptions scratch;
-  return apply_known_config(scratch, name, "").value_or(true);
-}
-
-bool is_refused_alone(const std::string& name, const Property& property) {
-  SessionOptions scratch;
-  return !apply_properties(scratch, "", {{name, property}}, ConfigKind::env_file).ok();
-}
-
-// A null property is one that this reading of the file lacks. Nobody has relied on a value that was refused,
-// as a placeholder was in place of a number.
-bool has_other_meaning(const std::string& name, const Property* former, const Property* present) {
-  if (former == nullptr || present == nullptr) return can_have_effect(name);
-  return absl::StripAsciiWhitespace(former->value) != absl::StripAsciiWhitespace(present->value) &&
-         can_have_effect(name) && (!is_refused_alone(name, *former) || is_refused_alone(name, *present));
-}
-
-// Version 0.7.0 read an env file as properties. No note quotes a value, which may be a password.
-void note_changed_reading(const std::vector<std::string>& lines,
-                          const std::map<std::string, Property>& present, std::vector<std::string>& notes) {
-  StatusOr<std::map<std::string, Property>> former = properties_in(lines, Backslashes::always_escape);
-  if (!former.ok()) return;
-  const bool was_env_file = configures_image(variables_among(*former));
-  if (!was_env_file)
-    notes.emplace_back(
-        " It is read as an image's env file, so the defaults include a single broker and no transactions of "
-        "Pulsar. Wavetank 0.7.0 took it for a broker.conf");
-  const auto compare = [&notes](const std::string& name, const Property* before, const Property* now) {
-    if (notes.size() >= kMostHints || !has_other_meaning(name, before, now)) return;
-    const bool has_placeholder =
-        before != nullptr && now != nullptr && before->value.find('$') != std::string::npos;
-    notes.push_back(std::to_string((now != nullptr ? now : before)->line) + ": " + shortened(name, 100) +
-                    " is read as in Compose, so it has another value than in Wavetank 0.7.0" +
-                    (has_placeholder ? ". Single quotes keep a $" : ""));
-  };
-  for (auto& [name, property] : *former) {
-    if (was_env_file && (is_variable_name(name) || name.find('.') == std::string::npos))
-      property.value = former_value(property.value);
-    const auto found = present.find(name);
-    compare(name, &property, found == present.end() ? nullptr : &found->second);
-  }
-  for (const auto& [name, property] : present) {
-    if (!former->contains(name)) compare(name, nullptr, &property);
-  }
-}
-
 }  // namespace
 
 StatusOr<std::string> unescape_property(std::string_view text) {
@@ -282,7 +215,7 @@ StatusOr<std::string> unescape_property(std::string_view text) {
       std::uint32_t code = 0;
       if (std::from_chars(digits.data(), digits.data() + digits.size(), code, 16).ptr - digits.data() != 4)
         return bad_config_file("\\u must be followed by four hexadecimal digits");
-      append_utf8(code, out);
+      out += utf8_of(code);
       at += 4;
     } else {
       const std::size_t letter = kLetters.find(text[at]);
@@ -345,7 +278,6 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   std::vector<std::string> notes;
   if (kind == ConfigKind::env_file) {
     properties = read_env_file(*lines, own_environment(), notes);
-    if (properties.ok()) note_changed_reading(*lines, *properties, notes);
   } else if (!is_named_env_file(path)) {
     properties = properties_in(*lines, Backslashes::always_escape);
   }

@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
-#include <cstdio>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "sim/broker/border.h"
 #include "sim/cluster/option_table.h"
+#include "sim/formats/text/calendar.h"
 
 namespace wt::harness {
 namespace {
@@ -23,19 +22,6 @@ Status refused_option(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
-// Returns 0 for a text that is no date.
-std::int64_t seconds_of_date(std::string text) {
-  if (text.size() <= 10) text += "T00:00:00Z";
-  int year = 0, length = 0;
-  unsigned month = 0, day = 0, hour = 0, minute = 0, second = 0;
-  std::sscanf(text.c_str(), "%4d-%2u-%2uT%2u:%2u:%2uZ%n", &year, &month, &day, &hour, &minute, &second,
-              &length);
-  const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
-  if (length != std::ssize(text) || !date.ok() || hour > 23 || minute > 59 || second > 61) return 0;
-  return std::chrono::sys_seconds(std::chrono::sys_days(date)).time_since_epoch().count() +
-         (hour * 60 + minute) * 60 + second;
-}
-
 }  // namespace
 
 Status set_schema_rules(cluster::ClusterOptions& options, std::string_view name) {
@@ -48,21 +34,16 @@ Status set_schema_rules(cluster::ClusterOptions& options, std::string_view name)
 }
 
 StatusOr<TimeNs> parse_date(const std::string& text) {
-  const std::int64_t seconds = seconds_of_date(text);
-  if (seconds > 0 && seconds < kTwoCenturies_s) return seconds * kSecond_ns;
+  const std::optional<Moment> date =
+      parse_moment(text, text.find('T') == std::string::npos ? TimeForm::date : TimeForm::instant);
+  if (date && date->seconds > 0 && date->seconds < kTwoCenturies_s)
+    return date->seconds * kSecond_ns + date->nanos;
   return refused_option("'" + text +
                         "' is not a date such as 2026-05-01 or 2026-05-01T12:00:00Z, from 1971 to 2168");
 }
 
 std::string date_text(TimeNs date_ns) {
-  const std::chrono::sys_seconds time(std::chrono::seconds(date_ns / kSecond_ns));
-  const std::chrono::sys_days midnight = std::chrono::floor<std::chrono::days>(time);
-  const std::chrono::year_month_day date(midnight);
-  const std::chrono::hh_mm_ss clock(time - midnight);
-  const auto padded = [](auto number) { return absl::Dec(number, absl::kZeroPad2); };
-  return absl::StrCat(int{date.year()}, "-", padded(unsigned{date.month()}), "-",
-                      padded(unsigned{date.day()}), "T", padded(clock.hours().count()), ":",
-                      padded(clock.minutes().count()), ":", padded(clock.seconds().count()), "Z");
+  return moment_text({date_ns / kSecond_ns}, TimeForm::instant, 0);
 }
 
 Status set_date(CoreOptions& options, TimeNs date_ns) {

@@ -59,7 +59,6 @@ DurationNs LateTraffic::pass_request(Link& link, const FrameScanner::Head& head,
   if (!can_lag_) return delay_ns;
   for (const BrokerWork& work : runner_.work_after(frame.empty() ? head : frame)) {
     const PauseSite site = site_of_work(work);
-    if (site != site_metadata && !has_broker_pauses_in_test_run()) continue;
     const std::string subject =
         work.broker < 0 ? api->name : "broker " + std::to_string(work.broker) + " after " + api->name;
     const DurationNs lag_ns = pauses_.pass(site, subject.c_str());

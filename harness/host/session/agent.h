@@ -3,31 +3,28 @@
 #pragma once
 
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "harness/host/session/session.h"
 
 namespace wt::harness {
 
-// Joins a cluster to the exploration below which it starts, if there is one. It must outlive the session.
+// Injects the faults of `wavetank test --faults` into one cluster. It must outlive the session.
 class Agent {
  public:
   virtual ~Agent() = default;
 
-  // Call it before clients learn the addresses. `fixture` says that the parent process is the test.
-  virtual Status attach(Session& session, bool fixture, const std::vector<std::string>& variables) = 0;
-  // The same for a cluster of the library, whose own process is the test.
-  virtual Status attach_embedded(Session& session) = 0;
-  // Call it before the session stops. It returns when explore has let the service finish and has run the
-  // check.
-  virtual void wait_for_ending() const = 0;
+  // Call it before clients learn the addresses.
+  virtual void join(Session& session) = 0;
 };
 
-// Below an exploration, it changes the options so that the session is recorded to a file.
+// Returns null outside such a search. Otherwise it changes the options so that the session is recorded to a
+// file.
 std::unique_ptr<Agent> make_agent(SessionOptions& options);
 
 // Carries out the rules that kill or pause a client. Call it before the driver starts.
 void watch_client_processes(Driver& driver, cluster::Cluster& cluster);
+// The same for `wavetank serve`, whose rules spare its command. The clients of a fixture descend from the
+// server's parent.
+Status watch_clients_of_server(Session& session, bool is_fixture);
 
 }  // namespace wt::harness

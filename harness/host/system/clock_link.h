@@ -1,16 +1,13 @@
-// What the preload library of harness/frozen/skip, or the shim under `wavetank test`, offers to a cluster in
-// its process. This header is also C.
-//
-// The cluster may be of another release than the library, so a change needs a function with a new name.
+// What the shim under `wavetank test` offers to a cluster in its process. This header is also C.
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
-// The library exports a function of this name without arguments. It returns a pointer to a ClockLink, or null
+// The shim exports a function of this name without arguments. It returns a pointer to a ClockLink, or null
 // if the process is not on a shared clock.
 #define WT_CLOCK_LINK_FUNCTION "wavetank_clock_link_v1"
-// The library also exports `void NAME(const void* cluster, bool is_running)`, unless it is older than 0.4.0.
+// The shim also exports `void NAME(const void* cluster, bool is_running)`.
 #define WT_CLOCK_CLUSTER_FUNCTION "wavetank_clock_note_cluster_v1"
 
 // access() finds this path only under `wavetank test`. Paths serve the fixtures of every language.
@@ -41,8 +38,6 @@ struct TestCounts {
 // The shim exports a function of this name without arguments. It returns a pointer to a PauseLink under
 // `wavetank test --max-delay`, and else null.
 #define WT_TEST_PAUSES_FUNCTION "wavetank_test_pauses_v1"
-// The shim exports the same function under this name too if it knows the sites from site_opening on.
-#define WT_TEST_BROKER_PAUSES_FUNCTION "wavetank_test_pauses_v2"
 
 // The kinds of place at which a test can have a pause. process/faults/pauses.h has their words.
 enum PauseSite {

@@ -12,11 +12,11 @@ namespace wt::harness {
 
 class Scratch {
  public:
-  // By default it lies in TMPDIR.
-  explicit Scratch(const std::string& purpose = "explore", const std::filesystem::path& place = {}) {
+  // It lies in TMPDIR.
+  explicit Scratch(const std::string& purpose = "explore") {
     std::error_code error;
-    const std::filesystem::path parent = std::filesystem::canonical(
-        place.empty() ? std::filesystem::temp_directory_path(error) : place, error);
+    const std::filesystem::path parent =
+        std::filesystem::canonical(std::filesystem::temp_directory_path(error), error);
     path_ = (parent / to_path("wavetank-" + purpose + "-XXXXXX")).string();
     if (error || !create_unique_folder(path_)) path_.clear();
   }

@@ -1,4 +1,4 @@
-// The clock that this process shares with others under `wavetank test`, `--skip-idle` or `wavetank clock`.
+// The clock that this process shares with others under `wavetank test`.
 #pragma once
 
 #include "harness/core/runner/wall_clock.h"

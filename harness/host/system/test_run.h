@@ -17,8 +17,6 @@ void note_warning_in_test_run(const std::string& text);
 void note_for_failed_test_run(const std::string& text);
 // Returns null without --max-delay.
 const PauseLink* pauses_of_test_run();
-// The `wavetank test` of an earlier release has none.
-bool has_broker_pauses_in_test_run();
 // The summary of a sweep has these. The shim itself counts the clusters that share its clock.
 void count_in_test_run(int clusters, int requests);
 // Returns the requests so far, to all clusters of the run.

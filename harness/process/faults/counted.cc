@@ -27,7 +27,7 @@ std::uint64_t passes_of(const Passes& passes, std::string_view api) {
 
 // A write is evicted or fenced only in a run that has members or transactions.
 bool can_strike(Kind kind, const RequestRow& request, const Passes& passes) {
-  if (!is_plain(kind) || (!request.kinds.has(kind) && !request.virtual_kinds.has(kind))) return false;
+  if (!is_plain(kind) || !request.kinds.has(kind)) return false;
   if (request.role != Role::write) return true;
   if (kind == Kind::evict)
     return passes_of(passes, "JoinGroup") + passes_of(passes, "ConsumerGroupHeartbeat") > 0;

@@ -115,10 +115,6 @@ std::vector<Fault> process_faults(Kind kind, const Moment& moment) {
   }
   named.steps.clear();
   all.push_back(process_fault(kind, named));
-  named.what = moment.synonym;
-  if (!named.what.empty() &&
-      (kind == Kind::lost_connection || (kind == Kind::crash && moment.side == Side::after)))
-    all.push_back(process_fault(kind, named));
   return all;
 }
 
@@ -230,7 +226,6 @@ json::array to_json(const std::vector<Fault>& faults) {
                                   {"is_service", fault.target.is_service},
                                   {"restartable", fault.target.restartable},
                                   {"main_pid", fault.target.main_pid},
-                                  {"generations", fault.target.generations},
                                   {"target_group", fault.target.group},
                                   {"wait_ns", fault.target.wait_ns},
                                   {"service", fault.moment.service},
@@ -258,8 +253,7 @@ std::vector<Fault> faults_from_json(const json::value& value) {
          number("delay_ms"),
          {text("api"), text("client_id"), text("topic"), text("group"), text("transactional_id")},
          {json_access::flag_at(one, "is_service"), json_access::flag_at(one, "restartable"),
-          static_cast<int>(number("main_pid")), static_cast<int>(number("generations")), text("target_group"),
-          number("wait_ns")},
+          static_cast<int>(number("main_pid")), text("target_group"), number("wait_ns")},
          {text("service"), static_cast<Side>(number("side")), static_cast<Effect>(number("effect")),
           text("what")}});
     if (!text("step").empty()) faults.back().moment.steps = {text("step")};

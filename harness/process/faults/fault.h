@@ -27,10 +27,9 @@ struct Target {
   bool is_service = false;   // Otherwise the fault strikes any client.
   bool restartable = false;  // Its process can be killed and started again.
   int main_pid = 0;          // of its service in the first run without faults
-  int generations = 0;       // from its process up to that one
   std::string group{};       // A rebalance concerns this group, or else those with the site's client id.
   DurationNs wait_ns = 0;    // A kill while processing comes so long after the delivery.
-  std::string service{};     // Its name, in virtual time. A job's process does not get it.
+  std::string service{};     // Its name. A job's process does not get it.
 };
 
 enum class Effect : std::uint8_t { request, delivery, file, peer, job, slowness, registry, load };
@@ -50,7 +49,6 @@ struct Moment {
   bool is_covered = false;   // The same fault at another moment has the same result.
   // The names of the step by what it does, such as "INSERT orders". The first one replaces `what` in reports.
   std::vector<std::string> steps{};
-  std::string synonym{};     // of `what`
   std::uint64_t send = 0;    // See RunEvent.
   bool is_in_place = false;  // A write to a file names its position, as databases do.
 

@@ -218,7 +218,6 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::lost_responses, "outage: lose responses to", Subject::call, Situations::all,
      loses_response | lasts | of_outage_stage, "drop_answer"},
 });
-inline constexpr std::string_view kFormerRebalanceName = "deliver twice at";
 
 constexpr const KindRow& row_of(Kind kind) {
   return kKinds.at(static_cast<std::size_t>(kind));
@@ -258,9 +257,8 @@ inline constexpr KindSet kHandovers = {Kind::sigterm, Kind::second_instance};
 using requests::Role;
 
 struct RequestRow {
-  constexpr RequestRow(std::string_view api, std::string_view error, KindSet real,
-                       KindSet in_virtual_time = {})
-      : name(api), retriable_error(error), kinds(real), virtual_kinds(in_virtual_time) {
+  constexpr RequestRow(std::string_view api, std::string_view error, KindSet its_kinds)
+      : name(api), retriable_error(error), kinds(its_kinds) {
     const auto command = std::ranges::find(requests::kPulsarRows, api, &requests::Row::name);
     is_pulsar = command != requests::kPulsarRows.end();
     role = is_pulsar ? command->traits.role : requests::of_kafka_api(api).role;
@@ -271,19 +269,17 @@ struct RequestRow {
   Role role = Role::other;
   std::string_view retriable_error;  // A real broker can give this error to that request.
   KindSet kinds;
-  KindSet virtual_kinds;  // In real time these would mostly wait for a client's timeout.
 
   bool changes_state() const { return kinds.has(Kind::kill_after); }
   // A request can have each outage whose short form it can have.
   constexpr bool can_have_outage(Kind kind) const {
-    const auto has = [this](Kind one) { return kinds.has(one) || virtual_kinds.has(one); };
-    if (kind == Kind::error_outage) return has(Kind::retriable);
-    if (kind == Kind::link_outage) return has(Kind::lost_request);
-    if (kind == Kind::host_failure) return has(Kind::kill_before);
+    if (kind == Kind::error_outage) return kinds.has(Kind::retriable);
+    if (kind == Kind::link_outage) return kinds.has(Kind::lost_request);
+    if (kind == Kind::host_failure) return kinds.has(Kind::kill_before);
     if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout)
       return role == Role::write && !is_pulsar;
     return (kind == Kind::broker_outage || kind == Kind::cluster_outage || kind == Kind::rolling_restart) &&
-           has(Kind::crash_broker);
+           kinds.has(Kind::crash_broker);
   }
 };
 
@@ -291,37 +287,30 @@ constexpr auto request_rows() {
   using enum Kind;
   constexpr KindSet kFailures = {retriable, lost_response};
   constexpr KindSet kCommands = {retriable, lost_response, lost_request};
-  constexpr KindSet kStalls = {late, lost_request};
+  constexpr KindSet kHeartbeats = {retriable, lost_response, evict};
+  constexpr KindSet kCommits = {kill_before, kill_after,    evict,        zombie,      late,
+                                retriable,   lost_response, lost_request, crash_broker};
   return std::to_array<RequestRow>({
       {"Produce",
        "NOT_ENOUGH_REPLICAS",
-       {kill_before, kill_after, stall_and_kill, refused, slow, retriable, lost_response, crash_broker,
-        lagging_followers, power_failure, unclean_election},
-       {evict, fence, late, timeout, lost_request}},
-      {"OffsetCommit",
-       "NOT_COORDINATOR",
-       {kill_before, kill_after, evict, zombie, retriable, lost_response, crash_broker},
-       kStalls},
-      {"TxnOffsetCommit",
-       "NOT_COORDINATOR",
-       {kill_after, evict, zombie, retriable, lost_response},
-       {kill_before, late, lost_request, crash_broker}},
+       {kill_before, kill_after, stall_and_kill, refused, evict, fence, slow, late, timeout, retriable,
+        lost_response, lost_request, crash_broker, lagging_followers, power_failure, unclean_election}},
+      {"OffsetCommit", "NOT_COORDINATOR", kCommits},
+      {"TxnOffsetCommit", "NOT_COORDINATOR", kCommits},
       {"ShareAcknowledge",
        "SHARE_SESSION_NOT_FOUND",
-       {kill_before, kill_after, retriable, lost_response, crash_broker},
-       {evict, late, lost_request}},
+       {kill_before, kill_after, evict, late, retriable, lost_response, lost_request, crash_broker}},
       {"EndTxn",
        "NOT_COORDINATOR",
-       {kill_before, kill_after, fence, retriable, lost_response, crash_broker},
-       kStalls},
-      {"Heartbeat", "NOT_COORDINATOR", kFailures, {evict}},
-      {"ConsumerGroupHeartbeat", "NOT_COORDINATOR", kFailures, {evict}},
-      {"ShareGroupHeartbeat", "NOT_COORDINATOR", kFailures, {evict}},
+       {kill_before, kill_after, fence, late, retriable, lost_response, lost_request, crash_broker}},
+      {"Heartbeat", "NOT_COORDINATOR", kHeartbeats},
+      {"ConsumerGroupHeartbeat", "NOT_COORDINATOR", kHeartbeats},
+      {"ShareGroupHeartbeat", "NOT_COORDINATOR", kHeartbeats},
       {"Fetch", "NOT_LEADER_OR_FOLLOWER", {kill_during, rebalance, retriable, lost_response}},
       {"ShareFetch", "SHARE_SESSION_NOT_FOUND", {kill_before, kill_after, retriable, lost_response}},
       {"ListOffsets", "NOT_LEADER_OR_FOLLOWER", kFailures},
       {"OffsetFetch", "NOT_COORDINATOR", kFailures},
-      {"JoinGroup", "NOT_COORDINATOR", {retriable}, {lost_response}},
+      {"JoinGroup", "NOT_COORDINATOR", kFailures},
       {"SyncGroup", "NOT_COORDINATOR", kFailures},
       {"InitProducerId", "COORDINATOR_LOAD_IN_PROGRESS", kFailures},
       {"AddPartitionsToTxn", "NOT_COORDINATOR", kFailures},
@@ -330,19 +319,15 @@ constexpr auto request_rows() {
       {"FindCoordinator", "COORDINATOR_NOT_AVAILABLE", kFailures},
       {"SEND",
        "PersistenceError",
-       {kill_before, kill_after, refused, slow, retriable, lost_response, lost_request, crash_broker},
-       {evict, fence, late, timeout}},
-      {"ACK",
-       "",
-       {kill_before, kill_after, evict, zombie, lost_request, crash_broker},
-       {late, lost_response}},
+       {kill_before, kill_after, refused, evict, fence, slow, late, timeout, retriable, lost_response,
+        lost_request, crash_broker}},
+      {"ACK", "", {kill_before, kill_after, evict, zombie, late, lost_response, lost_request, crash_broker}},
       {"END_TXN",
        "TransactionCoordinatorNotFound",
-       {kill_before, kill_after, fence, zombie, retriable, lost_response, lost_request, crash_broker},
-       {late}},
+       {kill_before, kill_after, fence, zombie, late, retriable, lost_response, lost_request, crash_broker}},
       {"NEW_TXN", "TransactionCoordinatorNotFound", kFailures},
       {"PRODUCER", "ServiceNotReady", kCommands},
-      {"SUBSCRIBE", "ServiceNotReady", {kill_during, lost_response, lost_request}, {retriable}},
+      {"SUBSCRIBE", "ServiceNotReady", {kill_during, retriable, lost_response, lost_request}},
       {"ADD_PARTITION_TO_TXN", "TransactionCoordinatorNotFound", kFailures},
       {"ADD_SUBSCRIPTION_TO_TXN", "TransactionCoordinatorNotFound", kFailures},
   });

@@ -1,5 +1,4 @@
-// When services count as idle. The rules are those of rdkafka::Service, and this is a header alone so that
-// either library can use it.
+// When services count as idle.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,4 @@
-// When the instances of a service start, for sim::Process and rdkafka::Service alike. This is a header alone
-// so that either library can use it.
+// When the instances of a service start.
 #pragma once
 
 #include <algorithm>

@@ -32,7 +32,6 @@ struct Remarks {
   std::set<std::string> warnings;
   std::set<std::string> lasting_state;  // The servers outside the run in which its processes can leave state.
   std::set<std::string> spared_writes;  // They get no faults of their own.
-  bool test_needs_machine = false;      // The test has asked for what exists only outside the simulation.
   Cut cut = Cut::none;                  // The run then has a failure that says nothing about the services.
   bool may_differ = false;              // One of them says why the run need not repeat.
   bool has_used_checkpoint = false;

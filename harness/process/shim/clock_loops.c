@@ -16,7 +16,7 @@ static int64_t work_of_python(Loop* loop) {
 }
 
 // Other runtimes show nothing of their work, so the readings of a long loop become ever slower. A loop that
-// only stamps many items looks the same, and without --max-delay it must keep the speed that it had in 0.7.0.
+// only stamps many items looks the same, and without --max-delay it must not be slowed down.
 static int64_t work_of_long_loop(const Loop* loop) {
   enum { kReadingsPerNanosecond = 4, kSlowestReading_ns = 20 * kMicrosecond_ns };
   const int64_t free_readings = tree->setup.has_pauses != 0 ? 20000 : 1 << 20;

@@ -161,8 +161,3 @@ const struct PauseLink* link_pauses(void) {
   static const struct PauseLink kLink = {seed_of_cluster, pass_site_of_cluster};
   return self != NULL && has_pauses() ? &kLink : NULL;
 }
-
-WT_INTERPOSE const struct PauseLink* link_broker_pauses(void) __asm__(WT_TEST_BROKER_PAUSES_FUNCTION);
-const struct PauseLink* link_broker_pauses(void) {
-  return link_pauses();
-}

@@ -15,8 +15,6 @@
 
 namespace wt::harness::process {
 
-using skip::Descriptor;
-
 // The index of an alternative is its ShimKind.
 #define WT_SHIM_ALTERNATIVE(Body) , Body
 using MessageBody = std::variant<std::monostate WT_SHIM_MESSAGES(WT_SHIM_ALTERNATIVE)>;

@@ -191,7 +191,6 @@ void Supervisor::on_peer_request(Instance& instance, const ShimSend& send, const
                           .exchange = link.exchange,
                           .is_covered = is_readable && batch.steps.empty(),
                           .steps = batch.names,
-                          .synonym = request.is_called_commit ? "COMMIT to " + place : "",
                           .send = batch.steps.empty() ? 0 : batch.steps.back()->send};
   };
   const faults::Moment before = moment_of(Side::before, request.begun);

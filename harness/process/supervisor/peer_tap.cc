@@ -67,10 +67,6 @@ PeerTap::Request PeerTap::on_request(std::string_view bytes) {
     latest_name_ = step->name;
   }
   if (talk_.is_request_whole) request.completed = batch_of(std::exchange(incomplete_, {}));
-  const bool has_changed_rows = std::ranges::any_of(
-      talk_.uncommitted, [](const PeerStep& one) { return !one->name.starts_with("SELECT"); });
-  request.is_called_commit = std::ranges::count(request.begun.names, "COMMIT") > 0 &&
-                             (has_changed_rows || protocol_ == Protocol::mysql);
   return request;
 }
 

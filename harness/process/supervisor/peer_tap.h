@@ -20,7 +20,6 @@ class PeerTap {
     bool begins_transaction = false;  // Outside a transaction, each exchange is one.
     Batch begun{};
     Batch completed{};
-    bool is_called_commit = false;  // Version 0.5.0 names it "COMMIT to port N".
   };
 
   Request on_request(std::string_view bytes);

@@ -19,12 +19,10 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
   const bool is_test = front_end == FrontEnd::test_command;
   switch (remedy) {
     case Remedy::other_machine:
-      return is_test ? " Without 'wavetank test', it runs in real time."
-                     : " Search in real time with wavetank explore.";
-    case Remedy::real_time:
-      if (is_test) return " Turn off the feature that needs it, or run this test without 'wavetank test'.";
-      return is_library ? " Turn off the feature that needs it, or search in real time with wavetank explore."
-                        : " Turn off the feature that needs it, or leave out --virtual-time.";
+      return is_test ? " Without 'wavetank test', it runs in real time." : "";
+    case Remedy::other_feature:
+      return is_test ? " Turn off the feature that needs it, or run this test without 'wavetank test'."
+                     : " Turn off the feature that needs it.";
     case Remedy::peer:
       return is_library ? " Start that peer with sim::Peers, or on loopback with its port in outside_ports."
                         : " Start that peer with --peer or --postgres, or on loopback with --outside-port. "
@@ -68,9 +66,9 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
       return {
           "process.system_call",
           StrCat("uses the system call ", wavetank_system_call_name(number), " (", number, ")", uncontrolled),
-          Remedy::real_time};
+          Remedy::other_feature};
     case problem_operation:
-      return {"process.system_call", StrCat("uses ", text, " ", number, uncontrolled), Remedy::real_time};
+      return {"process.system_call", StrCat("uses ", text, " ", number, uncontrolled), Remedy::other_feature};
     case problem_address:
       return {"process.address", StrCat("sends to ", address, undeclared), Remedy::peer};
     case problem_host_name:
@@ -80,7 +78,7 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
               Remedy::peer};
     case problem_named_pipe:
       return {"process.system_call", StrCat("opens the named pipe '", text, "'", uncontrolled),
-              Remedy::real_time};
+              Remedy::other_feature};
     case problem_spin:
       return {"process.stuck",
               StrCat("has a loop without system calls in its thread ", number,

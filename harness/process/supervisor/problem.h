@@ -12,7 +12,7 @@ namespace wt::harness::process {
 // The advice that depends on the front end.
 enum class Remedy : std::uint8_t {
   none,
-  real_time,
+  other_feature,
   other_machine,
   peer,
   spin_limit,

@@ -69,7 +69,6 @@ void Supervisor::connect_test(Instance& test, std::int64_t port) {
   }
   test.held_connect.reset();
   const std::int64_t link = open_link(test, port);
-  if (link == 0 && port == kAbsentControlPort) remarks_.test_needs_machine = true;
   if (link == 0 && !network_.was_bound(port)) test.refused_ports.insert(port);
   const bool is_call = server != nullptr && is_under_test(*static_cast<const Instance*>(server)->service);
   if (link != 0 && is_call) network_.calls().watch(link, port);

@@ -51,7 +51,7 @@ Supervisor::Supervisor(Surroundings& surroundings, Snapshots& snapshots, Address
   remarks_.may_differ = !can_fix_addresses();
   if (!snapshots.workspace().can_execute())
     remarks_.notes.insert(
-        "Every temporary folder is mounted with noexec, so no process can run a program that it has written "
+        "The temporary folder is mounted with noexec, so no process can run a program that it has written "
         "or changed. Set TMPDIR to another one.");
 }
 
@@ -116,10 +116,6 @@ Remarks Supervisor::remarks() const {
                         "personality(ADDR_NO_RANDOMIZE).");
   }
   for (const auto& [port, caller] : network_.unknown_ports()) {
-    const auto has_called = [number = port](const Instance& one) {
-      return one.service->is_test && one.refused_ports.contains(number);
-    };
-    if (std::ranges::any_of(instances_, has_called) && has_real_listener(port)) all.test_needs_machine = true;
     all.notes.insert(
         absl::StrCat(caller, " connects to ", network_.name_of(port),
                      ", where nothing in the simulation listens, and is refused.",

@@ -253,8 +253,6 @@ void Supervisor::on_busy(Instance& instance, const ShimBusy& busy) {
 }
 
 void Supervisor::on_problem(Instance& instance, const ShimProblem& problem, const std::string& text) {
-  if (instance.service->is_test && (problem.kind <= problem_operation || problem.kind == problem_named_pipe))
-    remarks_.test_needs_machine = true;
   if (problem.kind < problem_outside_file) throw describe_problem(problem, text);
   const std::string what = describe_problem(problem, text).text(settings_.front_end);
   has_changed_real_file_ = has_changed_real_file_ || problem.kind == problem_outside_file;

@@ -35,17 +35,6 @@ bool forbids_programs(const char* folder) {
   return ::statvfs(folder, &status) == 0 && (status.f_flag & ST_NOEXEC) != 0;
 }
 
-// A run may unpack a library, or get a private copy of a program.
-std::string place_for_runs() {
-  std::error_code ignored;
-  if (!forbids_programs(std::filesystem::temp_directory_path(ignored).c_str())) return "";
-  for (const char* folder : std::initializer_list<const char*>{
-           "/tmp", "/var/tmp", "/dev/shm", std::getenv("XDG_RUNTIME_DIR"), std::getenv("HOME")}) {
-    if (folder != nullptr && ::access(folder, W_OK) == 0 && !forbids_programs(folder)) return folder;
-  }
-  return "";
-}
-
 Descriptor file_in_memory(const char* name, const unsigned char* bytes, std::size_t size_bytes) {
   Descriptor file(::memfd_create(name, MFD_CLOEXEC));
   if (::write(file.get(), bytes, size_bytes) != static_cast<ssize_t>(size_bytes))
@@ -100,7 +89,7 @@ RunFolder::~RunFolder() {
   std::filesystem::remove_all(path_, ignored);
 }
 
-Workspace::Workspace() : scratch_("processes", place_for_runs()) {
+Workspace::Workspace() : scratch_("processes") {
   if (wavetank_shim_bytes == 0) {
     throw Problem{
         "process.start",

@@ -169,8 +169,7 @@ DelaySweep::DelaySweep(const TestRun& run) : run_(run) {
         "A test program of Go has ended early when given -parallel 4, as Ginkgo does, so it runs without "
         "that.");
   if (requests > 0 && !draw_.has_requests())
-    tally_.warn_once(
-        "The clusters are of an earlier release or linked statically, so requests get no pauses.");
+    tally_.warn_once("The clusters are linked statically, so requests get no pauses.");
 }
 
 void DelaySweep::prepare(const TestRun& seed) const {
@@ -342,7 +341,6 @@ void DelaySweep::report(std::size_t jobs) {
     const Race* const race = alike.front();
     const RepeatLine repeat(run_.sibling(race->mildest.seed, "repeat"));
     search::Summary summary;
-    summary.virtual_time = true;
     summary.repeat_head = repeat.head;
     summary.repeat_tail = repeat.tail;
     search::Finding finding{.example = race->explanation->outcome, .confirmed = true};

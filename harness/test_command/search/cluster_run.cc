@@ -37,7 +37,7 @@ void ClusterRun::replay() {
       windows.emplace_back(window, taps.so_far().requests.size());
   };
   const StatusOr<JournalReader> journal = JournalReader::open_file(recording);
-  StatusOr<History> replayed = journal.ok() ? read_history(*journal, 0, on_command) : journal.status();
+  StatusOr<History> replayed = journal.ok() ? read_history(*journal, on_command) : journal.status();
   history.problem = "a cluster has left no recording";
   if (replayed.ok()) history = *std::move(replayed);
 }

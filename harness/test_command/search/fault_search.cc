@@ -238,7 +238,6 @@ std::optional<SearchError> FaultSearch::run() {
   if (fails_without_faults_) summary_.doubts.push_back(suite_.failure());
   if (suite_.needs_build_tool() && std::exchange(settings_.jobs, 1) > 1)
     warn("Each run starts the build tool, so there is only one job.");
-  state_.catalogue.is_repeatable = true;
   std::ranges::copy(suite_.disagreements(), back_inserter(summary_.doubts));
   respell_options();
   learn_faults(choose_tests());
@@ -252,7 +251,7 @@ std::optional<SearchError> FaultSearch::run() {
     search::Settings without_further_runs = settings_;  // The runner draws its own.
     without_further_runs.time_ns = 0;
     const StatusOr<search::Plan> plan = search::Plan::make(state_.catalogue, without_further_runs);
-    if (!plan.ok()) return SearchError{usage, std::string(message_of(plan.status()))};
+    if (!plan.ok()) return SearchError{unknown_name, std::string(message_of(plan.status()))};
     search::run_search(*plan, runner_, settings_, state_);
   }
   for (search::Finding& finding : summary_.findings) complete_finding(finding, runner_);

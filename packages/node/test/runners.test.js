@@ -1,5 +1,5 @@
-// In every runner, a test that times out shows the timeline, and explore() runs a service and a check. To try the runners
-// that do not come with Node, install them beside this package first: npm install jest vite@7 vitest@3 mocha
+// In every runner, a test that times out shows the timeline. To try the runners that do not come with Node,
+// install them beside this package first: npm install jest vite@7 vitest@3 mocha
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {existsSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
@@ -7,22 +7,12 @@ import {join} from 'node:path';
 import test from 'node:test';
 import {withWavetank} from 'wavetank';
 
-const NEEDS_LINUX = process.env.WAVETANK_ENGINE === 'wasm' && 'explore needs the native program';
 // The cluster must start within a test's timeout, and on a busy machine the module needs seconds for that.
 const TIMEOUT_MS = process.env.WAVETANK_ENGINE === 'wasm' ? 8000 : 1500;
 const HANGS = `withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}))`;
 const EACH = `test.each([7])('each', withWavetank((tank, row) => tank.wait({group: 'row-' + row})), ${TIMEOUT_MS});`;
-const REQUIRE = `const {explore, withWavetank} = require('wavetank');`;
+const REQUIRE = `const {withWavetank} = require('wavetank');`;
 const REPORT = /waited in vain for {"topic":"orders","leo":9}[^]*what the cluster saw[^]*orders-0: leader[^]*wavetank replay/;
-// This service appends each order to a file, again when it is redelivered.
-const SINK = `const {Kafka} = require("kafkajs");
-  const consumer = new Kafka({brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(",")}).consumer({groupId: "sink"});
-  const eachMessage = async ({message}) => fs.appendFileSync(process.env.WAVETANK_RUN_DIR + "/orders", message.value + os.EOL);
-  consumer.subscribe({topic: "orders", fromBeginning: true}).then(() => consumer.run({eachMessage}));`;
-const EXPLORE = ['--service', `node -e '${SINK}'`, '--check', 'cat "$WAVETANK_RUN_DIR/orders"', '--repeats', '0',
-                 '--only', 'kill before OffsetCommit orders by kafkajs #1'];
-const FEEDS = `explore({topics: ['orders'], explore: ${JSON.stringify(EXPLORE)}}, tank => tank.write('orders', ['a']))`;
-const FINDING = /CHECK-DIFFERS[^]* \+ a\n/;
 
 /**
  * Runs a file of tests that must fail, and returns the runner's output.
@@ -47,32 +37,18 @@ test('node:test', () => {
   assert.match(failing([], 'hangs.cjs', `${REQUIRE} require('node:test')('hangs', {timeout: ${TIMEOUT_MS}}, ${HANGS});`), REPORT);
 });
 
-test('node:test explores a declared service', {skip: NEEDS_LINUX}, () => {
-  assert.match(failing([], 'feeds.cjs', `${REQUIRE} require('node:test')('feeds', ${FEEDS});`), FINDING);
-});
-
-test('a run of an exploration keeps the timeout that the runner had for the test', {skip: NEEDS_LINUX}, () => {
-  // This stands in for Mocha's `this`.
-  const mocha = `{test: {fullTitle: () => 'hangs', file: __filename}, timeout: () => 300}`;
-  const hangs = `explore({command: [process.execPath, __filename]}, () => new Promise(() => {}))`;
-  assert.match(failing([], 'hangs.cjs', `${REQUIRE} ${hangs}.call(${mocha});`), /exit code 4[^]*timeout of 300 ms/);
-});
-
 test('a runner that tells its timeout', async () => {
   const hangs = withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}));
   await assert.rejects(Reflect.apply(hangs, undefined, [{task: {file: {}, timeout: TIMEOUT_MS}}]),
                        {code: 'timed_out', message: new RegExp(`timeout of ${TIMEOUT_MS} ms[^]*${REPORT.source}`)});
 });
 
-for (const {runner, options, name, source, feeds} of [
+for (const {runner, options, name, source} of [
   {runner: 'jest', options: ['--testRegex=cjs$', '--runTestsByPath'], name: 'hangs.cjs',
-   source: `${REQUIRE} jest.useFakeTimers(); test('hangs', ${HANGS}); ${EACH}`,
-   feeds: ['feeds.test.js', `${REQUIRE} test('feeds', ${FEEDS});`]},
+   source: `${REQUIRE} jest.useFakeTimers(); test('hangs', ${HANGS}); ${EACH}`},
   {runner: 'vitest', options: ['run'], name: 'hangs.test.mjs',
-   source: `import {test} from 'vitest'; import {withWavetank} from 'wavetank'; test('hangs', ${HANGS}); ${EACH}`,
-   feeds: ['feeds.test.mjs', `import {test} from 'vitest'; import {explore} from 'wavetank'; test('feeds', ${FEEDS}, 600_000);`]},
-  {runner: 'mocha', options: [], name: 'hangs.cjs', source: `${REQUIRE} it('hangs', ${HANGS});`,
-   feeds: ['feeds.cjs', `${REQUIRE} it('feeds', ${FEEDS});`]},
+   source: `import {test} from 'vitest'; import {withWavetank} from 'wavetank'; test('hangs', ${HANGS}); ${EACH}`},
+  {runner: 'mocha', options: [], name: 'hangs.cjs', source: `${REQUIRE} it('hangs', ${HANGS});`},
 ]) {
   const path = join('node_modules', '.bin', runner);
   test(runner, {skip: !existsSync(path) && 'it is not installed'}, () => {
@@ -80,8 +56,5 @@ for (const {runner, options, name, source, feeds} of [
     assert.match(output, REPORT);
     const rowReport = new RegExp(`timeout of ${TIMEOUT_MS} ms\\.\\s+waited in vain for {"group":"row-7"}`);
     if (source.includes(EACH)) assert.match(output, rowReport);
-  });
-  test(`${runner} explores a declared service`, {skip: NEEDS_LINUX || (!existsSync(path) && 'it is not installed')}, () => {
-    assert.match(failing(runner === 'vitest' ? [path, 'run'] : [path], feeds[0], feeds[1]), FINDING);
   });
 }

@@ -26,8 +26,9 @@ test('a cluster in this process responds while the test blocks', withWavetank({i
 
 test('an advance in this process warns that it does not move a shared clock', () => {
   const code = "require('wavetank').start({inProcess: true}).then(tank => tank.advance(60000))";
-  const errors = clock => spawnSync(process.execPath, ['-e', code], {encoding: 'utf8', env: {...process.env, WAVETANK_CLOCK: clock}}).stderr;
-  assert.match(errors('page'), /does not move the shared clock/);
+  const errors = setup => spawnSync(process.execPath, ['-e', setup + code], {encoding: 'utf8'}).stderr;
+  const belowTestCommand = "const real = fs.existsSync; fs.existsSync = path => path === '/proc/wavetank' || real(path);";
+  assert.match(errors(belowTestCommand), /does not move the shared clock/);
   assert.doesNotMatch(errors(''), /shared clock/);
 });
 

@@ -2,9 +2,9 @@
 
   python -m wavetank.on_ray --seeds 1000000
   python -m wavetank.on_ray --seeds 1000000 --chunk 5000 --address ray://head:10001 --out found
-  python -m wavetank.on_ray --explore 8 --address auto -- --jobs 2 -- pytest test_orders.py
+  python -m wavetank.on_ray --explore 8 --address auto -- --service 'python billing.py' --load orders.jsonl
 
-With --explore it runs the shards of `wavetank explore`. Every machine needs the test in a folder of the same path.
+With --explore it runs the shards of `wavetank explore`. Every machine needs the service in a folder of the same path.
 
 What a chunk of seeds finds depends on nothing but the program and the numbers. So Ray plays the chunk of a worker that is lost again on
 another one, and no seed is missing at the end."""
@@ -68,7 +68,7 @@ def main():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     work = parser.add_mutually_exclusive_group(required=True)
     work.add_argument("--seeds", type=int)
-    work.add_argument("--explore", type=int, metavar="SHARDS", help="explore a test in so many shards")
+    work.add_argument("--explore", type=int, metavar="SHARDS", help="explore a service in so many shards")
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--chunk", type=int, default=20_000, help="seeds for one worker at a time")
     parser.add_argument("--address", help="of the Ray cluster; without one it is started here")
@@ -76,7 +76,7 @@ def main():
     dashes = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     arguments, words = parser.parse_args(sys.argv[1:dashes]), sys.argv[dashes + 1:]
     if (arguments.explore is None) != (not words) or (words and arguments.explore < 1):
-        parser.error("--explore needs at least one shard, and only it takes '-- [OPTIONS --] COMMAND'")
+        parser.error("--explore needs at least one shard, and only it takes '-- OPTIONS'")
     try:
         import ray
     except ImportError:

@@ -16,9 +16,6 @@ import pytest
 
 from .tank import Wavetank, WavetankError, keep_recording, on_unwinding, running, start
 
-# Exploring needs pytest 7, and the fixture does not.
-pytest_plugins = ["wavetank.pytest_explore"] if hasattr(pytest, "StashKey") else []
-
 
 @pytest.fixture
 def wavetank(request):

@@ -1,7 +1,6 @@
 #include "sim/cluster/dump/parser.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/dump/console_exports.h"
@@ -28,15 +27,6 @@ Status edited_file() {
 }
 
 // Most lines are ASCII, which this finds out eight bytes at a time.
-bool is_valid_text(std::string_view line) {
-  constexpr std::uint64_t kHighBits = 0x8080808080808080;
-  for (std::uint64_t word = 0; line.size() >= sizeof word; line.remove_prefix(sizeof word)) {
-    std::memcpy(&word, line.data(), sizeof word);
-    if ((word & kHighBits) != 0) break;
-  }
-  return is_utf8(line);
-}
-
 StatusOr<std::string> loadable_topic(std::string_view given) {
   std::string topic = controller::kafka_topic_name(given);
   if (!controller::is_internal_topic(topic)) return topic;
@@ -163,7 +153,7 @@ Status Parser::take_line(std::string_view line) {
 
 Status Parser::take_value(const json::value& value, std::string_view text) {
   if (topic_) {
-    if (!is_valid_text(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
+    if (!is_utf8(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
     if (!is_export_) is_export_ = !exporter_of(value).empty();
     if (*is_export_) return take_exported(value, text);
     if (Status checked = bare_json_.check(value, line_number_, values_.is_in_array(), values_.arrays());
@@ -241,7 +231,7 @@ Status Parser::take_listed_schema(const json::object& fields) {
 
 Status Parser::take_foreign(std::string_view text, const json::object& fields) {
   if (!fields.contains("topic") && fields.contains("subject") && fields.contains("schema"))
-    return is_valid_text(text) ? take_listed_schema(fields) : bad_line("The schema is not valid UTF-8.");
+    return is_utf8(text) ? take_listed_schema(fields) : bad_line("The schema is not valid UTF-8.");
   const bool is_of_go_tool = has_position_of_go_tool(fields);
   if (is_of_go_tool && fields.contains("payload") && !fields.contains("topic")) {
     return bad_line(absl::StrCat(
@@ -269,7 +259,7 @@ Status Parser::take_foreign(std::string_view text, const json::object& fields) {
 Status Parser::take_object(std::string_view text, const json::object& fields) {
   const json::value* const type = fields.if_contains("type");
   if (type == nullptr) return take_foreign(text, fields);
-  if (!is_valid_text(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
+  if (!is_utf8(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
   if (!type->is_string()) return bad_line("The field 'type' must be a string.");
   if (view(type->get_string()) == kRecordType) {
     const Status read = read_record_line(fields, text, record_);

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -52,7 +53,8 @@ struct Response {
 // Cuts a connection's bytes into requests.
 class RequestReader {
  public:
-  explicit RequestReader(const Limits& limits = {}) : limits_(limits) {}
+  explicit RequestReader(const Limits& limits = {});
+  ~RequestReader();
 
   enum class State : std::uint8_t {
     incomplete,
@@ -67,21 +69,16 @@ class RequestReader {
   bool wants_continue();
 
  private:
-  enum class Part : std::uint8_t { head, body, chunk_size, chunk, trailer, whole, failed };
+  struct Parser;
 
-  State fail(State why);
-  bool read_head(std::string_view head);
-  bool read_target(std::string_view target);
-  bool read_body_form();
-  bool step();
-  std::optional<std::string_view> take_line();
+  void parse();
+  bool take_head();
+  bool take_target(std::string_view target);
 
   Limits limits_;
-  std::string buffer_;
-  std::size_t at_ = 0;  // what is read of it
-  Part part_ = Part::head;
-  State failure_ = State::bad;
-  std::size_t wanted_bytes_ = 0;  // of the body or the chunk
+  std::string unparsed_;
+  std::unique_ptr<Parser> parser_;  // It is null between requests.
+  State state_ = State::incomplete;
   bool continue_wanted_ = false;
   Request request_;
 };

@@ -1,5 +1,7 @@
 #include "sim/formats/json/json_writer.h"
 
+#include <boost/json/serialize.hpp>
+
 #include "sim/formats/text/utf8.h"
 
 namespace wt {
@@ -29,23 +31,7 @@ JsonWriter& JsonWriter::name(std::string_view member) {
 }
 
 JsonWriter& JsonWriter::value(std::string_view text) {
-  static constexpr char kDigits[] = "0123456789abcdef";
-  separate();
-  text_ += '"';
-  for (const char c : as_utf8(std::string(text))) {
-    if (c == '"' || c == '\\') {
-      text_ += '\\';
-      text_ += c;
-    } else if (static_cast<unsigned char>(c) < ' ') {
-      text_ += "\\u00";
-      text_ += kDigits[c >> 4];
-      text_ += kDigits[c & 15];
-    } else {
-      text_ += c;
-    }
-  }
-  text_ += '"';
-  return *this;
+  return raw(boost::json::serialize(boost::json::string_view(as_utf8(std::string(text)))));
 }
 
 JsonWriter& JsonWriter::value(Thousandths number) {

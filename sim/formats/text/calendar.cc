@@ -1,14 +1,12 @@
 #include "sim/formats/text/calendar.h"
 
 #include <algorithm>
+#include <chrono>  // clock-ok: only its calendar is used
 #include <cstddef>
 
 namespace wt {
 namespace {
 
-constexpr std::int64_t kDaysOfEra = 146'097;  // The calendar repeats after these 400 years.
-// The calculations begin a year on the first of March, so that a leap day is its last day.
-constexpr std::int64_t kDaysFromYearZero = 719'468;
 constexpr std::int64_t kStartOfYear1_s = -62'135'596'800;
 constexpr std::int64_t kStartOfYear10000_s = 253'402'300'800;
 
@@ -33,15 +31,9 @@ std::string zero_padded(std::int64_t number, std::size_t digits) {
 }
 
 std::string date_text(std::int64_t days) {
-  const std::int64_t era = floor_quotient(days + kDaysFromYearZero, kDaysOfEra);
-  const std::int64_t of_era = floor_remainder(days + kDaysFromYearZero, kDaysOfEra);
-  const std::int64_t year = (of_era - of_era / 1460 + of_era / 36'524 - of_era / 146'096) / 365;
-  const std::int64_t of_year = of_era - (365 * year + year / 4 - year / 100);
-  const std::int64_t from_march = (5 * of_year + 2) / 153;
-  const std::int64_t day = of_year - (153 * from_march + 2) / 5 + 1;
-  const std::int64_t month = (from_march + 2) % 12 + 1;
-  return zero_padded(year + era * 400 + (month <= 2 ? 1 : 0), 4) + "-" + zero_padded(month, 2) + "-" +
-         zero_padded(day, 2);
+  const std::chrono::year_month_day date{std::chrono::sys_days(std::chrono::days(days))};
+  return zero_padded(int{date.year()}, 4) + "-" + zero_padded(unsigned{date.month()}, 2) + "-" +
+         zero_padded(unsigned{date.day()}, 2);
 }
 
 // Tells whether the text begins like the pattern, in which 0 stands for any digit.
@@ -61,14 +53,14 @@ std::int64_t number_of_digits(std::string_view digits) {
 std::optional<std::int64_t> take_date(std::string_view& rest) {
   constexpr std::string_view kPattern = "0000-00-00";
   if (!begins_like(rest, kPattern)) return std::nullopt;
-  const std::int64_t month = number_of_digits(rest.substr(5, 2));
-  const std::int64_t year = number_of_digits(rest.substr(0, 4)) - (month <= 2 ? 1 : 0);
-  const std::int64_t of_year = (153 * ((month + 9) % 12) + 2) / 5 + number_of_digits(rest.substr(8, 2)) - 1;
-  const std::int64_t days = 365 * year + year / 4 - year / 100 + year / 400 + of_year - kDaysFromYearZero;
-  // A day that its month does not have comes back as another date.
-  if (!rest.starts_with(date_text(days))) return std::nullopt;
+  const auto number_at = [rest](std::size_t at, std::size_t digits) {
+    return static_cast<int>(number_of_digits(rest.substr(at, digits)));
+  };
+  const std::chrono::year_month_day date =
+      std::chrono::year(number_at(0, 4)) / number_at(5, 2) / number_at(8, 2);
+  if (!date.ok()) return std::nullopt;
   rest.remove_prefix(kPattern.size());
-  return days;
+  return std::chrono::sys_days(date).time_since_epoch().count();
 }
 
 // Returns the seconds of a text such as 12:39.

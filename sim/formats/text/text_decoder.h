@@ -1,7 +1,7 @@
 // Turns the bytes of a text file into UTF-8, piece by piece.
 //
-// Editors and shells save text in several ways. UTF-8 may begin with a byte order mark, and Windows
-// PowerShell writes UTF-16. A file of another kind is rejected by its beginning.
+// A file is UTF-8 unless its byte order mark says UTF-16, which is what Windows PowerShell writes. No text
+// has a NUL character, so archives, recordings and UTF-16 without a mark are refused.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,19 @@
 
 namespace wt {
 
-inline constexpr std::string_view kUtf8Mark = "\xEF\xBB\xBF";
-
 class TextDecoder {
  public:
   // Returns the text of the next bytes. It is valid as long as they are, and until the next call. UTF-8 is
   // passed on unchecked.
   std::string_view decode(std::string_view bytes, bool is_last);
-  // An error is a clause without the file's name, such as "it is compressed; unpack it first".
+  // An error is a clause without the file's name, such as "it is not UTF-8 text".
   const Status& status() const noexcept { return status_; }
 
  private:
   enum class Encoding : std::uint8_t { unknown, utf8, utf16_little, utf16_big };
 
-  void detect_encoding();
-  void decode_utf16(bool is_last);
+  void take_mark();
+  std::string take_characters(bool is_last);
 
   Encoding encoding_ = Encoding::unknown;
   std::string undecoded_;

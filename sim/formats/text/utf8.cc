@@ -1,36 +1,14 @@
 #include "sim/formats/text/utf8.h"
 
-#include <cstdint>
+#include <boost/locale/utf.hpp>
 #include <cstring>
+#include <iterator>
 
 namespace wt {
-
-std::size_t utf8_length(std::string_view text) noexcept {
-  const auto byte = [&](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
-  const auto continues = [&](std::size_t from, std::size_t to) {
-    if (text.size() < to) return false;
-    for (std::size_t i = from; i < to; ++i) {
-      if ((byte(i) & 0xC0) != 0x80) return false;
-    }
-    return true;
-  };
-  const std::uint8_t first = byte(0);
-  if (first < 0x80) return 1;
-  if (first >= 0xC2 && first <= 0xDF) return continues(1, 2) ? 2 : 0;
-  if (first >= 0xE0 && first <= 0xEF) {
-    if (!continues(1, 3)) return 0;
-    if (first == 0xE0 && byte(1) < 0xA0) return 0;
-    return first == 0xED && byte(1) > 0x9F ? 0 : 3;
-  }
-  if (first >= 0xF0 && first <= 0xF4) {
-    if (!continues(1, 4)) return 0;
-    if (first == 0xF0 && byte(1) < 0x90) return 0;
-    return first == 0xF4 && byte(1) > 0x8F ? 0 : 4;
-  }
-  return 0;
-}
-
 namespace {
+
+namespace utf = boost::locale::utf;
+using Utf8 = utf::utf_traits<char>;
 
 bool begins_with_ascii_word(std::string_view text) noexcept {
   std::uint64_t word = 0;
@@ -55,6 +33,23 @@ std::size_t good_length(std::string_view text) noexcept {
 }
 
 }  // namespace
+
+std::string utf8_of(std::uint32_t code_point) {
+  std::string text;
+  Utf8::encode(utf::is_valid_codepoint(code_point) ? code_point : 0xFFFD, std::back_inserter(text));
+  return text;
+}
+
+std::uint32_t first_code_point(std::string_view text) noexcept {
+  const char* next = text.data();
+  return Utf8::decode(next, text.data() + text.size());
+}
+
+std::size_t utf8_length(std::string_view text) noexcept {
+  const char* next = text.data();
+  const utf::code_point point = Utf8::decode(next, text.data() + text.size());
+  return point == utf::illegal || point == utf::incomplete ? 0 : static_cast<std::size_t>(next - text.data());
+}
 
 bool is_utf8(std::string_view text) noexcept {
   return good_length(text) == text.size();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
@@ -14,30 +15,19 @@ namespace {
 
 constexpr std::size_t kMostDeleted = 10'000;  // at once: each takes an append
 
-std::string lower(std::string_view text) {
-  std::string low(text);
-  for (char& c : low) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return low;
-}
-
-std::string trimmed(const std::string& text) {
-  const auto first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
-}
-
 // What a client wants to see; nothing named is everything.
 class GroupFilter {
  public:
   explicit GroupFilter(const ListGroupsRequest& request) {
-    for (const std::string& state : request.states_filter) states_.insert(trimmed(lower(state)));
-    for (const std::string& type : request.types_filter) types_.insert(lower(type));
+    for (const std::string& state : request.states_filter)
+      states_.insert(absl::AsciiStrToLower(absl::StripAsciiWhitespace(state)));
+    for (const std::string& type : request.types_filter) types_.insert(absl::AsciiStrToLower(type));
   }
   bool passes(const Group& group) const {
     // Kafka lists this state of streams groups under one name and filters it under another.
-    const std::string state = group.state_name() == "NotReady" ? "not_ready" : lower(group.state_name());
+    const std::string state = group.state_name() == "NotReady"
+                                  ? "not_ready"
+                                  : absl::AsciiStrToLower(std::string(group.state_name()));
     return (states_.empty() || states_.count(state) != 0) &&
            (types_.empty() || types_.count(std::string(group_kind_name(group.kind()))) != 0);
   }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/formats/text/utf8.h"
 #include "sim/registry/json/value.h"
 
 namespace wt::registry {
@@ -144,8 +145,7 @@ Status json_limit_error(const std::string& subject, std::size_t limit, const std
 StatusOr<JsonValue> parse_json(std::string_view text, const JsonParseOptions& options) {
   if (text.size() > options.max_size_bytes)
     return json_limit_error("The JSON text", options.max_size_bytes, "bytes");
-  if (text.starts_with(kByteOrderMark))
-    return json_syntax_error(text, 0, "an invisible byte order mark (U+FEFF)");
+  if (text.starts_with(kUtf8Mark)) return json_syntax_error(text, 0, "an invisible byte order mark (U+FEFF)");
   boost::json::parse_options settings;
   settings.allow_comments = options.allow_comments;
   settings.max_depth = options.max_depth;

@@ -94,9 +94,6 @@ struct JsonMember {
   JsonValue value;
 };
 
-// Some editors begin a file with these bytes, which no format of schemas allows.
-inline constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-
 inline constexpr std::size_t kMaxJsonNumber_bytes = 1000;
 
 struct JsonParseOptions {

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "absl/strings/ascii.h"
+#include "sim/formats/http/http.h"
 #include "sim/registry/json_schema/limits.h"
 #include "sim/registry/json_schema/text.h"
 
@@ -56,22 +57,6 @@ std::string join_uri(std::string_view base, std::string_view reference) {
   std::string directory(path.substr(0, path.rfind('/') + 1));
   if (directory.empty() && origin.size() > scheme_size(base)) directory = "/";
   return origin + without_dot_segments(directory.append(reference));
-}
-
-std::string percent_decoded(std::string_view text) {
-  std::string result;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    std::uint8_t byte = 0;
-    const char* digits = text.data() + at + 1;
-    if (text[at] == '%' && at + 2 < text.size() &&
-        std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-      result += static_cast<char>(byte);
-      at += 2;
-    } else {
-      result += text[at];
-    }
-  }
-  return result;
 }
 
 std::string unescaped_token(std::string_view token) {
@@ -272,7 +257,8 @@ std::optional<LocationId> Resolver::find_fragment(LocationId resource, const std
 }
 
 std::optional<LocationId> Resolver::resolve(LocationId from, std::string_view reference) {
-  const std::string fragment = percent_decoded(fragment_of(reference));
+  const std::string_view written = fragment_of(reference);
+  const std::string fragment = http::percent_decode(written, false).value_or(std::string(written));
   if (const std::string_view uri = without_fragment(reference); !uri.empty()) {
     const std::optional<LocationId> resource = find_resource(from, uri);
     return resource ? find_fragment(*resource, fragment) : std::nullopt;

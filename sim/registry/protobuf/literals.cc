@@ -23,15 +23,6 @@ std::optional<std::uint32_t> take_digits(std::string_view& rest, int base, std::
   return value;
 }
 
-void append_code_point(std::string& out, std::uint32_t code) {
-  if (code < 0x80) return out.push_back(static_cast<char>(code));
-  const int continuations = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  out.push_back(static_cast<char>(0xFF80U >> continuations | code >> (6 * continuations)));
-  for (int index = continuations - 1; index >= 0; --index) {
-    out.push_back(static_cast<char>(0x80U | (code >> (6 * index) & 0x3FU)));
-  }
-}
-
 // Decodes the escape sequence at the front of `rest`, which follows a backslash and is not empty.
 bool take_escape(std::string_view& rest, std::string& out) {
   const char letter = rest.front();
@@ -49,7 +40,7 @@ bool take_escape(std::string_view& rest, std::string& out) {
     const std::size_t count = letter == 'u' ? 4 : 8;
     const std::optional<std::uint32_t> code = take_digits(rest, 16, count, count);
     if (!code || *code > 0x10FFFF) return false;
-    append_code_point(out, *code);
+    out += utf8_of(*code);
     return true;
   }
   // The registry takes any other character after a backslash literally.

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/formats/text/utf8.h"
 #include "sim/registry/json/value.h"
 #include "sim/registry/protobuf/literals.h"
 
@@ -20,7 +21,7 @@ bool has_hex_prefix(std::string_view number) {
 }  // namespace
 
 Tokenizer::Tokenizer(std::string_view text) : text_(text) {
-  if (text_.starts_with(kByteOrderMark)) fail("the text begins with an invisible byte order mark (U+FEFF)");
+  if (text_.starts_with(kUtf8Mark)) fail("the text begins with an invisible byte order mark (U+FEFF)");
   advance();
 }
 

@@ -19,7 +19,6 @@ Observation billed(std::int64_t orders, std::int64_t world, Run kind) {
   constexpr std::int64_t kPartitions = 4;
   test::Script script;
   History& history = script.history;
-  history.processes[test::kService].declared_main = test::kService;
   history.wall_start_ns = (1'790'000'000 + world * 35'000'000) * kSecond_ns;
   for (std::int64_t step = 0; step < orders; ++step) {
     const std::int64_t order = kind == Run::reversed ? step ^ (kPartitions - 1) : step;
@@ -41,7 +40,7 @@ Observation billed(std::int64_t orders, std::int64_t world, Run kind) {
     script.commit(test::kService, "orders", at.offset + 1).at.partition = at.partition;
   }
   history.wall_end_ns = history.wall_start_ns + history.end_ns;
-  return {.history = std::move(history), .ending = Ending::settled};
+  return {.history = std::move(history)};
 }
 
 BaselineRuns calm_runs(std::int64_t orders) {

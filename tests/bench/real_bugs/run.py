@@ -50,7 +50,7 @@ class Result:
 def explore(program: str, pair: Pair, service: Service, options: list[str]) -> list[str]:
     feed = pair.sources / "feed.py"
     source = ["--", sys.executable, "-S", str(feed)] if feed.exists() else ["--load", str(HERE / "orders.jsonl")]
-    return [program, "explore", "--virtual-time", "--service", shlex.join(service.command),
+    return [program, "explore", "--service", shlex.join(service.command),
             *(f"--topic={topic}" for topic in pair.topics), *options, *source]
 
 

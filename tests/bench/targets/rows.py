@@ -89,7 +89,7 @@ def printed_figure(unit: str, *command: str) -> float:
 def processes(options: Options) -> Iterator[Row]:
     def check(mode: str, count: int, unit: str) -> float:
         return printed_figure(unit, program(options, "check_service"), mode, str(count), "at-least-once",
-                              program(options, "process_bench"))
+                              program(options, "process_twins"))
 
     yield Row("runs per CPU second of a process", median_of(options, partial(check, "measure", 300, "runs per CPU")))
     yield Row("the cluster's CPU time for an idle minute, ms", median_of(options, partial(check, "idle", 60, "ms for")))

@@ -1,4 +1,4 @@
-"""Measures what `wavetank explore --virtual-time` takes for services with 20 records on three partitions."""
+"""Measures what `wavetank explore` takes for services with 20 records on three partitions."""
 from __future__ import annotations
 
 import contextlib
@@ -106,7 +106,7 @@ def cluster_options(service: Service, folder: str) -> list[str]:
 def search(program: str, service: Service, *options: str, exit_codes: Sequence[int] = (0,),
            variables: dict[str, str] | None = None) -> Search:
     with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+") as output:
-        command = [program, "explore", "--virtual-time", *cluster_options(service, folder),
+        command = [program, "explore", *cluster_options(service, folder),
                    "--service", service.command, *service.options, *options]
         began, cpu_before, first_finding = time.monotonic(), cpu_seconds_of_children(), None
         with subprocess.Popen(command, cwd=folder, env=ENVIRONMENT | (variables or {}), stdout=output,

@@ -1,6 +1,5 @@
 // Each call ignores a result that decides whether a test has passed. run.cmake counts the compiler's errors.
 #include <wavetank/cluster.h>
-#include <wavetank/explore.h>
 
 void ignore_results(wavetank::Cluster& sim, const wavetank::Rule& rule) {
   sim.wait_until(nullptr);
@@ -8,5 +7,4 @@ void ignore_results(wavetank::Cluster& sim, const wavetank::Rule& rule) {
   rule.wait_held();
   wavetank::replay_file("run.wtj");
   wavetank::replay_bytes("");
-  wavetank::explore(nullptr);
 }

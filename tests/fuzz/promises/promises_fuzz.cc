@@ -21,7 +21,7 @@ Observation varied_records() {
   for (const char* value :
        {R"({"all":[{"all":[1,2]},[]],"text":"a b"})", "two words", "\x01\x02\x03\xff", ""})
     script.write(test::kService, "invoices", "k", value).headers = {{"a", value}};
-  return {.history = script.history, .ending = Ending::settled};
+  return {.history = script.history};
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   static const Observation kRun = varied_records();
   const Baseline baseline = measure({{kRun}}, promises);
-  require(unmatched_promises({&baseline, 1}).ok(), "a promise from a file is taken for an option");
+  require(unmatched_promises(baseline).ok(), "a promise from a file is taken for an option");
   const Verdict verdict = judge(baseline, kRun, {}).verdict;
   require(!is_failure(verdict.kind), verdict.sentence);
   return 0;

@@ -144,7 +144,8 @@ class RandomProgram {
         {"receive",
          [this] {
            if (!subscriber_ || does("anew"))
-             subscriber_.emplace(run_, topic_, "audit", pick({"Exclusive", "Exclusive", "Key_Shared"}));
+             subscriber_.emplace(run_, topic_, "audit",
+                                 sim::PulsarConsumerOptions{pick({"Exclusive", "Exclusive", "Key_Shared"})});
            if (subscriber_->try_poll())
              does("acknowledge") ? subscriber_->acknowledge() : subscriber_->negative_acknowledge();
          }},

@@ -72,7 +72,7 @@ class Pipeline : public Script {
   Observation observed() const {
     CheckOutput output;
     for (const std::string& row : results_) output.text += row + "\n";
-    return {history, {}, design_.has_database ? std::optional(output) : std::nullopt, Ending::settled};
+    return {history, {}, design_.has_database ? std::optional(output) : std::nullopt};
   }
   bool ends_like(const Pipeline& calm) const {
     std::multiset<std::string> due = calm.results_;
@@ -169,8 +169,7 @@ int explore_design(const Design& design) {
   if (design.retries && design.has_one_key)
     promises.all.push_back(
         {.topic = "t" + std::to_string(design.services), .allow = {VerdictKind::reordered}});
-  const Baseline baseline =
-      measure({{calm.observed(), Pipeline(design, 0, false).observed()}}, promises, {}, TimeKind::simulated);
+  const Baseline baseline = measure({{calm.observed(), Pipeline(design, 0, false).observed()}}, promises);
   REQUIRE(baseline.doubts.empty());
   int reported = 0;
   for (const bool refuses : {false, true}) {
@@ -190,7 +189,7 @@ int explore_design(const Design& design) {
         REQUIRE(result.proposals.size() == 1);
         Promises more = promises;
         more.all.push_back(result.proposals.front().promise);
-        result = judge(measure(*baseline.runs, more, {}, TimeKind::simulated), run.observed(), faults);
+        result = judge(measure(*baseline.runs, more), run.observed(), faults);
       }
       const Verdict& verdict = result.verdict;
       CAPTURE(refuses, step, name_of(verdict), verdict.sentence);

@@ -40,8 +40,7 @@ class Service {
       if (sources_[field] == Source::promised)
         promises_.all.push_back({.topic = "out", .varies = {path_of(field)}});
     }
-    baseline =
-        measure({{run(0), run(1), run(2)}, {run(0), run(0)}, run(0)}, promises_, {}, TimeKind::simulated);
+    baseline = measure({{run(0), run(1), run(2)}, {run(0), run(0)}, run(0)}, promises_);
   }
 
   std::size_t fields() const { return sources_.size(); }
@@ -83,7 +82,6 @@ class Service {
 
   Observation run(const Messages& all, std::int64_t world) const {
     Script script;
-    script.history.processes[kService].declared_main = kService;
     script.feed();
     for (int order = 0; order < 3; ++order) script.read(kService, "orders", order);
     for (const Message& message : all) {
@@ -96,7 +94,7 @@ class Service {
     }
     script.commit(kService, "orders", 3);
     script.history.wall_start_ns = script.history.wall_end_ns = start_s(world) * kSecond_ns;
-    return {.history = script.history, .ending = Ending::settled};
+    return {.history = script.history};
   }
 
   Baseline baseline;

@@ -9,8 +9,6 @@ endfunction()
 add_explore_test(explore "interop;searches" test_explore.py)
 add_explore_test(explore_sqlite "interop;searches" test_effects.py Sqlite)
 add_explore_test(explore_unfit "interop;searches" test_effects.py Unfit)
-add_explore_test(explore_postgres "interop;registry;searches" test_effects.py Postgres)
-add_explore_test(explore_http "interop;registry;searches" test_effects.py Http)
 add_explore_test(explore_virtual "interop;merge" test_virtual.py)
 add_explore_test(explore_inside "interop;merge" test_inside.py)
 add_explore_test(explore_input "interop;searches" test_input.py InputFaults Commands

@@ -43,7 +43,7 @@ def main(client, folder, only):
     Path(folder, "orders").write_text("tea\njam\noil\n")
 
     def explore(*words):
-        return subprocess.run([Path(clients.BUILD, "bin/wavetank").resolve(), "explore", "--virtual-time", "--service",
+        return subprocess.run([Path(clients.BUILD, "bin/wavetank").resolve(), "explore", "--service",
                                'cd "$WAVETANK_RUN_DIR"; ' + shlex.join([*command, design, "correct"]), "--load",
                                "orders=orders", "--topic", "invoices", "--set", "offsets.topic.num.partitions=1",
                                "--repeats", "0", *words], cwd=folder, stdout=subprocess.PIPE, text=True).stdout

@@ -142,12 +142,6 @@ class Commands(Doubler):
         story = subprocess.check_output([PROGRAM, "inspect", "--story", "found/lost.wtj"], cwd=self.folder, text=True)
         self.assertIn("4 records from offset 0", story)
 
-    def test_a_repeat_that_takes_another_course_says_so(self):
-        fault, service = "refuse Produce output by rdkafka #1", python("-m", "effects.doubler", "careful")
-        words = ["--only", fault, "--course", self.runs(service, [fault], code=5)[0]["course"], "--json"]
-        warnings = [json.loads(self.search(start + service, *words, code=5))["warnings"] for start in ("", "sleep 9; ")]
-        self.assertEqual(["another schedule" in str(one) for one in warnings], [False, True])
-
     def test_a_service_may_be_a_loop_and_need_no_input(self):
         source = python("-c", "import rdkafka, sys; rdkafka.Producer('input').send(b'k', sys.argv[1].encode())")
         report = self.explore("--service", f"for word in al bo; do {source} $word; done", "--list", code=0)

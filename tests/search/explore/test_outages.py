@@ -40,7 +40,7 @@ class Search(unittest.TestCase):
                         "value": f"order {number}"}) + "\n" for number in range(4)))
 
     def explore(self, habit, *words, code=0, loads=True):
-        done = subprocess.run([PROGRAM, "explore", "--virtual-time", "--topic", "invoices", "--repeats", "1",
+        done = subprocess.run([PROGRAM, "explore", "--topic", "invoices", "--repeats", "1",
                                "--service", self.command(habit),
                                *(["--load", "orders.jsonl"] if loads else []), *words],
                               cwd=self.folder, capture_output=True, text=True, timeout=900)

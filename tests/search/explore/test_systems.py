@@ -1,4 +1,4 @@
-"""`wavetank explore --virtual-time` with peers inside the simulation, and with a working folder that stays clean."""
+"""`wavetank explore` with peers inside the simulation, and with a working folder that stays clean."""
 import json
 import os
 import platform
@@ -28,7 +28,7 @@ class System(unittest.TestCase):
         self.environment = {**os.environ, "PYTHONPATH": str(HERE)}
 
     def explore(self, *words, code):
-        done = subprocess.run([PROGRAM, "explore", "--virtual-time", *CLUSTER, "--topic", "output", "--load",
+        done = subprocess.run([PROGRAM, "explore", *CLUSTER, "--topic", "output", "--load",
                                "input=../values", "--out", "../found", "--repeats", "1", *words], cwd=self.folder,
                               env=self.environment, capture_output=True, text=True, timeout=900)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
@@ -211,7 +211,7 @@ class ShareGroup(System):
         except clients.CannotBeHad as reason:
             reason.skip_case()
         for twin, code in ("corrected", 0), ("buggy", 5):
-            service = shlex.join([interpreter, str(HERE / "services/thumbnailer.py"), twin])
+            service = shlex.join([interpreter, str(HERE / "systems/thumbnailer.py"), twin])
             report = self.explore("--load", "uploads=../values", "--topic", "thumbnails", "--service", service,
                                   "--only", "kill before Produce thumbnails by rdkafka #2", code=code)
             self.assertIn("arrive in steps", report)

@@ -1,4 +1,4 @@
-"""`wavetank explore --virtual-time` with the sample services."""
+"""`wavetank explore` with the sample services."""
 import http.server
 import json
 import os
@@ -30,7 +30,7 @@ class Virtual(unittest.TestCase):
         (self.folder / "values").write_text("al\nbo\n")
 
     def explore(self, *words, code):
-        done = subprocess.run([PROGRAM, "explore", "--virtual-time", *CLUSTER, "--jobs", "2", *words], cwd=self.folder,
+        done = subprocess.run([PROGRAM, "explore", *CLUSTER, "--jobs", "2", *words], cwd=self.folder,
                               env={**os.environ, "PYTHONPATH": str(HERE)}, capture_output=True, text=True, timeout=900)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout or done.stderr
@@ -38,9 +38,8 @@ class Virtual(unittest.TestCase):
     def test_a_finding_is_shrunk_and_repeats_exactly(self):
         service = ["--service", python("-m", "effects.meter", "buggy"), "--check", test_effects.Sqlite.check,
                    "--repeats", "1"]
-        report = self.explore(*service, "--only", "lose response to Metadata by rdkafka #1 + kill before OffsetCommit "
+        report = self.explore(*service, "--only", "lose response to JoinGroup by rdkafka #1 + kill before OffsetCommit "
                               "input by rdkafka #1", "--", *FEED, code=5)
-        self.assertIn("It ran once, in real time", report)
         repeat = shlex.split(re.search("Repeat: +(.*)", report)[1])
         self.assertEqual(repeat[1], "kill before OffsetCommit input by rdkafka #1")
         again = self.explore(*service, *repeat, "--", *FEED, code=5)
@@ -67,7 +66,7 @@ class Virtual(unittest.TestCase):
         for variant, code in (("buggy", 5), ("corrected", 0)):
             provider.charges = {}
             self.explore("--service", port + python("-m", "effects.cashier", variant), "--repeats", "1",
-                         "--check", port + test_effects.Http.check, "--outside-port", str(provider.server_port),
+                         "--check", port + test_effects.Provider.check, "--outside-port", str(provider.server_port),
                          "--only", "kill before OffsetCommit input by rdkafka #1", "--", *FEED, code=code)
 
     def scribe(self, *words, code, habit=""):
@@ -108,7 +107,7 @@ class Virtual(unittest.TestCase):
         self.assertLess(time.monotonic() - began, 60)
 
     def test_what_cannot_be_explored_is_explained(self):
-        self.assertIn("requires --service", self.explore("--", "true", code=2))
+        self.assertIn("Name the service with --service", self.explore("--", "true", code=2))
         load = ["--load", "input=values", "--service"]
         self.assertIn("See --check", self.explore(*load, python("-m", "effects.archive"), code=11))
         self.assertIn("pseudoterminal", self.explore(*load, python("-c", "import os; os.openpty()"), code=4))
@@ -145,7 +144,7 @@ class Virtual(unittest.TestCase):
         for words in (["touch ../begun; while :; do :; done"],
                       ["true", "--check", "touch ../begun; while :; do :; done"]):
             with self.subTest(words), subprocess.Popen(
-                    [PROGRAM, "explore", "--virtual-time", "--load", "input=../values", "--outside-path", "../begun",
+                    [PROGRAM, "explore", "--load", "input=../values", "--outside-path", "../begun",
                      "--service", *words],
                     cwd=work, env={**os.environ, "TMPDIR": str(scratch)}, stderr=subprocess.DEVNULL) as search:
                 while search.poll() is None and not (self.folder / "begun").exists():
@@ -154,11 +153,6 @@ class Virtual(unittest.TestCase):
                 self.assertEqual(search.wait(30), 130)
                 self.assertEqual(list(scratch.iterdir()), [])
             (self.folder / "begun").unlink()
-
-    def test_real_time_names_a_dropped_service_when_the_test_fails(self):
-        done = subprocess.run([PROGRAM, "explore", "--service", "true", "--service", "true", "--", "false"],
-                              cwd=self.folder, capture_output=True, text=True, timeout=120)
-        self.assertIn("Only the last --service is started", done.stderr)
 
 
 if __name__ == "__main__":

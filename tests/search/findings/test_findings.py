@@ -54,10 +54,6 @@ class Classes(Search):
         self.assertNotIn("kill before Produce output by rdkafka #7", classes)
         self.assertFalse([name for name in classes if "write to port" in name])
 
-    def test_the_former_names_leave_out_the_same_faults(self):
-        classes = self.classes(self.depot("", "--list", "--without", "503 response to POST at port 9000", code=0))
-        self.assertFalse([name for name in classes if name.startswith("depot: 503 response to")])
-
 
 class Report(Search):
     def test_it_follows_the_record_and_shows_no_login(self):

@@ -16,7 +16,7 @@ mount -t proc proc /proc
 mount -t devtmpfs dev /dev
 cd /work
 printf '1\\n2\\n3\\n' > orders
-wavetank explore --virtual-time --brokers 1 --set offsets.topic.num.partitions=1 --topic invoices --repeats 1 \\
+wavetank explore --brokers 1 --set offsets.topic.num.partitions=1 --topic invoices --repeats 1 \\
   --load orders=orders --service 'billing relay faulty' --only 'kill before Produce invoices by billing #1'
 echo "exit code $? on Linux $(uname -r)"
 poweroff -f

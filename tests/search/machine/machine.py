@@ -42,7 +42,7 @@ class Machine(unittest.TestCase):
 
     def start(self, *words):
         return subprocess.Popen(
-            [*self.launcher, PROGRAM, "explore", "--virtual-time", "--brokers=1", "--topic=input", "--topic=output",
+            [*self.launcher, PROGRAM, "explore", "--brokers=1", "--topic=input", "--topic=output",
              "--set=offsets.topic.num.partitions=1", "--repeats=0", "--out", self.root / "found", *self.input, *words],
             cwd=self.work, env=self.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 

@@ -20,7 +20,7 @@ SERVICES = HERE.parent / "process"
 WORK = PORTS / "arm-work"
 IN_CONTAINER = shlex.join(["python3", "-BS", str(HERE / "restrict.py"), "docker"])
 TEST = "wavetank test --date=2040-05-01"
-EXPLORE = ["wavetank", "explore", "--virtual-time", "--brokers=1", "--set=offsets.topic.num.partitions=1",
+EXPLORE = ["wavetank", "explore", "--brokers=1", "--set=offsets.topic.num.partitions=1",
            "--repeats=0"]
 FOUND = 5
 LOCK_IN_C = """#include <stdatomic.h>

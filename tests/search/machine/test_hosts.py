@@ -68,10 +68,11 @@ int main() {
         self.launcher = ["prlimit", "--nofile=256:256"]
         self.assertIn("hard limit is 256", self.explore("--service=true", code=4))
 
-    def test_a_changed_program_runs_although_tmpdir_is_noexec(self):
+    def test_a_tmpdir_with_noexec_is_named(self):
         self.mount_scratch("noexec")
         shutil.copyfile("/bin/echo", self.work / "echo")
-        self.assertEqual(self.inside("chmod +x echo; ./echo up"), "up\n")
+        self.assertNotEqual(self.inside("chmod +x echo; ./echo up"), "up\n")
+        self.assertRegex(self.report, "mounted with noexec.*Set TMPDIR")
 
     def test_a_full_disk_is_named(self):
         self.mount_scratch("size=1m")

@@ -110,7 +110,6 @@ void print_courses(Billing billing, std::uint64_t seeds) {
   }
 }
 
-// It draws its faults as tests/rdkafka/bench_simulated.cc does.
 void measure(const Billing& billing, std::uint64_t runs) {
   const std::vector<sim::Fault> faults = small_campaign().faults(billing);
   const double began = cpu_seconds();

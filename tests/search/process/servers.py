@@ -23,7 +23,7 @@ def run_inside(*command):
 
 
 def explore(*words):
-    done = subprocess.run([f"{BIN}/wavetank", "explore", "--virtual-time", "--repeats", "1", *words], text=True,
+    done = subprocess.run([f"{BIN}/wavetank", "explore", "--repeats", "1", *words], text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     print(done.stdout, flush=True)
     return done.stdout

@@ -110,6 +110,7 @@ WRAPPERS = [
     ("unordered", "sim/kernel/lookup_map.h"),  # the map without iteration
     ("thread", "sim/kernel/frame_pool"),       # one pool for each driver thread, never observable
     ("pointer", "sim/kernel/"),                # contexts of events; never compared
+    ("socket", "sim/formats/http/request_reader.cc"),  # Beast's parser, which only reads bytes
     ("float", "sim/kafka/wire/"),              # carries float64 fields of the protocol, decides nothing
     ("float", "sim/formats/schema/"),          # the same, for both protocols
 ]

@@ -26,7 +26,6 @@ GROUPS = {
     "campaign": ["", "process_api", "refusals"],
     "replay": ["scenario", "fuzzer", "convert"],
     "test_command": ["frameworks", "", "search", "delays"],
-    "frozen": ["skip", "rdkafka"],
     "cli": ["launch", "", "linux", "program", "refusals"],
     "wasm": [""],
 }
@@ -39,9 +38,6 @@ BELOW_THE_API = HARNESS[:HARNESS.index("embed/api")]
 ONLY = {"embed/http": set(HARNESS[:HARNESS.index("check") + 1]),
         "check/history": set(), "check/traffic": {"core/journal", "core/simulation", "core/text", "core/messaging"},
         "check/oracle": {"check/history", "check/traffic", "core/text", "core/messaging", "core/diagnosis"}}
-# It is a library of its own, which sees only this header of the other one.
-RDKAFKA = "frozen/rdkafka"
-RDKAFKA_PORT = "harness/campaign/client_port.h"
 
 # What a single-threaded WebAssembly host does not have, and sim/ and the session core therefore do without.
 NOT_PORTABLE = {
@@ -54,6 +50,8 @@ NOT_PORTABLE = {
 }
 # The one file that another host replaces.
 OPENSSL_FILE = "sim/formats/crypto/openssl.cc"
+# Beast's parser uses no socket.
+HTTP_PARSER_FILE = "sim/formats/http/request_reader.cc"
 
 STD_CPP = set("""algorithm any array atomic barrier bit bitset cassert cctype cerrno cfenv cfloat charconv chrono
 cinttypes climits clocale cmath codecvt compare complex concepts condition_variable coroutine csetjmp csignal
@@ -112,8 +110,6 @@ def _check_harness(folder, name):
         return None
     if target[0] == "harness" and target[1] not in HARNESS:
         return _without_place(target[1])
-    if target[0] == "harness" and (folder == RDKAFKA) != (target[1] == RDKAFKA) and name != RDKAFKA_PORT:
-        return f"harness/frozen/rdkafka is a library of its own; it and the rest of harness/ share only {RDKAFKA_PORT}"
     if target[0] == "harness" and folder in ONLY and target[1] not in ONLY[folder] | {folder}:
         return f"harness/{folder} includes only {', '.join(['sim', *sorted(ONLY[folder])])}; let its caller pass the value in"
     if target[0] == "sim" or HARNESS.index(target[1]) <= HARNESS.index(folder):
@@ -123,7 +119,7 @@ def _check_harness(folder, name):
 
 def _check_portable(path, name):
     for lacking, headers in NOT_PORTABLE.items():
-        if headers.fullmatch(name) and (path, lacking) != (OPENSSL_FILE, "OpenSSL"):
+        if headers.fullmatch(name) and (path, lacking) not in ((OPENSSL_FILE, "OpenSSL"), (HTTP_PARSER_FILE, "Asio")):
             instead = "use sim/formats/crypto/crypto.h" if lacking == "OpenSSL" else "leave that to harness/core/runner/host.h"
             return f"sim/ and the session core must build without {lacking}; {instead}"
     return None

@@ -14,12 +14,9 @@ _LAST_WORD = re.compile(r"\w*\Z")
 # Words that can stand in front of a call; any other word there is the type of a declaration.
 _NO_TYPES = {"return", "co_return", "co_await", "co_yield", "else", "do", "new", "delete", "throw", "case", "not", "and",
              "or", "if", "elif", "define", "pragma"}
-# The language, a library or the user of wavetank::rdkafka calls these.
+# The language or a library calls these.
 _IMPLIED = re.compile(r"await_\w+|get_return_object\w*|initial_suspend|final_suspend|unhandled_exception|return_void|"
-                      r"return_value|yield_value|main|LLVMFuzzer\w+|tag_invoke|what|showValue|allocate|deallocate|"
-                      r"rd_kafka_\w+|clock_nanosleep|gettimeofday|nanosleep|pthread_cond_clockwait|usleep|"
-                      r"cnd_timedwait|pthread_cond_timedwait|pthread_cond_wait|sem_timedwait|timespec_get|"
-                      r"__assert_fail|draw_from_random_device")
+                      r"return_value|yield_value|main|LLVMFuzzer\w+|tag_invoke|what|showValue|allocate|deallocate")
 
 # What is called by the name that its base gives it.
 _OVERRIDES = re.compile(r"[^;{}]*\)[^;{}()]*\boverride\b")

@@ -130,7 +130,7 @@ TEST_CASE("Pulsar's clients of a campaign fence, abort and acknowledge") {
     CHECK((till.begin() && till.send("order 2") && till.commit()));
     CHECK_THROWS_WITH(till.send_record({"order", {}, {{"origin"}}}), Catch::Contains("must be text"));
 
-    sim::PulsarConsumer audit(run, "orders", "audit", "Shared");
+    sim::PulsarConsumer audit(run, "orders", "audit", {"Shared"});
     CHECK(sim::PulsarConsumer(run, "orders", "audit").error() == "ConsumerBusy");
     const std::vector<sim::Record> messages = audit.poll();
     REQUIRE(messages.size() == 2);

@@ -215,21 +215,6 @@ TEST_CASE("help groups the options and shows nothing of the parser") {
   CHECK(help.find("Number of brokers, from 1 to 64. Default: 3.") != std::string::npos);
 }
 
-TEST_CASE("help names the older options only after the examples") {
-  const std::string help = parse({"serve", "--help"}).out;
-  INFO(help);
-  REQUIRE(help.find("--skip-idle") != std::string::npos);
-  CHECK(help.find("Examples:") < help.find("\nOlder features"));
-  CHECK(help.find("\nOlder features") < help.find("--skip-idle"));
-}
-
-TEST_CASE("help lists the older command as the last subcommand") {
-  const std::string help = parse({"--help"}).out;
-  INFO(help);
-  CHECK(help.find("\n  version ") < help.find("\n  clock "));
-  CHECK(help.find("\n  clock ") < help.find("\n\n", help.find("Subcommands:")));
-}
-
 TEST_CASE("--auto-create takes a value") {
   CHECK_FALSE(parse({"serve", "--auto-create=false"}).serve.session.cluster.auto_create_topics);
   CHECK(parse({"serve", "--auto-create=true"}).serve.session.cluster.auto_create_topics);
@@ -294,7 +279,7 @@ TEST_CASE("the flags of serve say how clients connect") {
 TEST_CASE("a wrong word and a port that is none are said in a sentence") {
   CHECK(parse({"bogus"}).error.find(
             "There is no command 'bogus'; there are serve, replay, demo, inspect, "
-            "report, test, explore, dump, run, explain, fmt, judge, convert, fuzz, version, clock.") !=
+            "report, test, explore, dump, run, explain, fmt, judge, convert, fuzz, version.") !=
         std::string::npos);
   CHECK(parse({}).error.find("Say what to do: serve, replay") != std::string::npos);
   for (const char* flag : {"--port", "--control-port"}) {

@@ -212,7 +212,7 @@ TEST_CASE("the size of a file, of a line and the number of descriptions are limi
         StrCat("it is larger than the limit of ", size - 1, " bytes."));
   CHECK_THAT(error_of({size, size - 2, 1}, line), Contains("line 1: The line is longer than the limit"));
   CHECK_THAT(error_of({1000, 1000, 1}, line + kHeader), Contains("line 2: A file has at most 1 lines"));
-  CHECK(error_of({}, "\x1F\x8B and so on") == "it is compressed; unpack it first.");
+  CHECK_THAT(error_of({}, std::string("\x1F\x8B\x08\0", 4)), Contains("it is not UTF-8 text"));
 }
 
 TEST_CASE("old records raise a warning unless their timestamps are shifted") {

@@ -133,6 +133,9 @@ TEST_CASE("topics and records have short forms, and the long ones keep their mea
   CHECK(read ==
         Records{{"a"}, {"b"}, {"cc"}, {"d"}, {std::string("e\0f", 3)}, {"g"}, {"value", "key"}, full});
   CHECK(read.back() != wavetank::TopicRecord{"h", "key"});
+  CHECK(cluster.write("wide", {read.begin(), read.end()}) == read);
+  CHECK(cluster.write("wide", {3, full}) == Records(3, full));
+  CHECK(cluster.write("wide", {}).empty());
   CHECK(read.front() != wavetank::TopicRecord{"a", ""});
   CHECK(read.front() != read[1]);
 }
@@ -147,7 +150,7 @@ TEST_CASE("the clients of a run can be named") {
     CHECK(successor.name() == "shop#2");
     CHECK(mail.name() == "mail");
     CHECK(sim::Producer(run).name() == "client 1");
-    CHECK_THROWS_AS(sim::PulsarConsumer(run.named("shop"), "orders", "mail", "no type"), wavetank::Error);
+    CHECK_THROWS_AS(sim::PulsarConsumer(run.named("shop"), "orders", "mail", {"no type"}), wavetank::Error);
     CHECK(successor.send("orders", "a"));
     CHECK(rule.hits() == 0);
     CHECK(shop.send("orders", "b"));
@@ -163,7 +166,7 @@ TEST_CASE("errors keep their codes, and missing addresses are explained") {
     const wavetank::api::Client api(run.cluster());
     api.crash_registry();
     const wavetank::Error down = error_of([&] { api.registry_request({.path = "/subjects"}); });
-    CHECK(down.code() == wavetank::ErrorCode::timed_out);
+    CHECK(down.code() == wavetank::ErrorCode::unavailable);
     CHECK(down.control_code() == "unavailable");
     CHECK(error_of([&] { run.records("none"); }).code() == wavetank::ErrorCode::not_found);
     CHECK(error_of([&] { run.cluster().crash_leader("none"); }).code() == wavetank::ErrorCode::not_found);

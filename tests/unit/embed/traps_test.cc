@@ -7,7 +7,6 @@
 #include "tests/catch.h"
 #include "wavetank/api.h"
 #include "wavetank/cluster.h"
-#include "wavetank/explore.h"
 
 using namespace std::chrono_literals;
 
@@ -239,8 +238,6 @@ TEST_CASE("values print themselves") {
   CHECK_THAT(stringify(wavetank::TopicRecord{std::string(1000, 'x')}),
              Catch::EndsWith(R"(x …" (1000 bytes)})"));
   CHECK(stringify(wavetank::api::RecordPosition{1, 2}) == R"({"partition":1,"offset":2})");
-  CHECK(stringify(wavetank::ExploreFinding{"lost", "orders", "It is gone.", "crash", ""}) ==
-        "lost under the fault 'crash': It is gone.");
 }
 
 TEST_CASE("the names of the Python package work too") {

@@ -172,7 +172,7 @@ TEST_CASE("PostgreSQL's response says whether a prepared statement has written o
   CHECK(removal->text == "DELETE FROM a WHERE b = 'tea'");
   CHECK((removal->writes == writes && removal->is_in_transaction && !removal->commits));
   const PeerTap::Request end = tap.on_request(execution("c\0"s));
-  CHECK((end.is_called_commit == writes && !end.begins_transaction));
+  CHECK_FALSE(end.begins_transaction);
   CHECK(end.begun.names.at(0) == (writes ? "COMMIT of DELETE a" : "COMMIT"));
   CHECK(tap.on_response(done(commits ? "COMMIT" : "ROLLBACK")));
   CHECK(end.begun.steps.at(0)->commits == commits);

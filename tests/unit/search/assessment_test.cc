@@ -44,18 +44,6 @@ std::ptrdiff_t lines_ending_in(const oracle::test::Script& run, std::string_view
                                [end](const std::string& line) { return line.ends_with(end); });
 }
 
-TEST_CASE("A timeline tells a restart from a second instance") {
-  oracle::test::Script restarted;
-  restarted.kill();
-  CHECK(lines_ending_in(restarted, "is started again") == 1);
-  CHECK(lines_ending_in(restarted, "gets a second instance") == 0);
-
-  oracle::test::Script doubled;
-  doubled.history.changes.push_back({0, ProcessChange::Kind::started, kService});
-  CHECK(lines_ending_in(doubled, "is started again") == 0);
-  CHECK(lines_ending_in(doubled, "gets a second instance") == 1);
-}
-
 TEST_CASE("A timeline shows a foreign commit that is far from the fault") {
   oracle::test::Script run;
   run.feed();

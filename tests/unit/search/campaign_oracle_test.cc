@@ -73,13 +73,12 @@ TEST_CASE("The command and a campaign try the same faults on a service, and repo
   // Only the command knows its input, and can offer it in other ways.
   greeting.campaign.without = {"cluster:", "outages"};
   const sim::Result result = greeting.campaign.run(greeting.judged("greeter.py"));
-  const std::string command =
-      "cd " + wt::harness::shell_quoted(greeting.folder.path()) +
-      " && '" WT_BUILD_DIR
-      "/bin/wavetank' explore --virtual-time --without outages --repeats 1 --topic signups --topic "
-      "greetings --load input.jsonl "
-      "--set offsets.topic.num.partitions=1 --service 'python3 " +
-      kGreeter + " buggy' >report 2>&1";
+  const std::string command = "cd " + wt::harness::shell_quoted(greeting.folder.path()) +
+                              " && '" WT_BUILD_DIR
+                              "/bin/wavetank' explore --without outages --repeats 1 --topic signups --topic "
+                              "greetings --load input.jsonl "
+                              "--set offsets.topic.num.partitions=1 --service 'python3 " +
+                              kGreeter + " buggy' >report 2>&1";
   CHECK(WEXITSTATUS(std::system(command.c_str())) == 5);
   const std::string report = search::read_file(greeting.folder.path() + "/report");
   INFO(report << result.report());

@@ -12,10 +12,7 @@ using faults::Side;
 
 // Writes down the passes of a process, as a run without faults does.
 struct Life {
-  Life() {
-    catalogue.is_repeatable = true;
-    catalogue.work = {{100 * kSecond_ns}};
-  }
+  Life() { catalogue.work = {100 * kSecond_ns}; }
 
   void pass(const Fault& fault) {
     const auto known =
@@ -34,14 +31,14 @@ struct Life {
   void live(int records, int writes) {
     effect(Effect::file, "write to version");
     effect(Effect::peer, "write to port 5432");
-    now_ns = catalogue.work[0].begin_ns;
+    now_ns = catalogue.work.begin_ns;
     for (int record = 0; record < records; ++record) {
       request(Kind::lost_response, "Fetch");
       for (int write = 0; write < writes; ++write) effect(Effect::file, "write to ledger");
       request(Kind::kill_before, "OffsetCommit");
       effect(Effect::request, "OffsetCommit");
     }
-    catalogue.work[0].end_ns = now_ns;
+    catalogue.work.end_ns = now_ns;
     for (int round = 0; round < 50; ++round) {
       request(Kind::lost_response, "Fetch");
       effect(Effect::file, "write to checkpoint");
@@ -113,7 +110,7 @@ TEST_CASE("More records and more writes add no class, and every kind comes befor
   CHECK(kinds == std::set{Kind::kill_before, Kind::lost_response, Kind::crash, Kind::sigterm});
 }
 
-TEST_CASE("An exclusion may name a fault that has no class") {
+TEST_CASE("An exclusion must name a kind, or a fault that the service has") {
   Life life;
   life.live(5, 2);
   Settings settings;
@@ -121,8 +118,6 @@ TEST_CASE("An exclusion may name a fault that has no class") {
   CHECK(Plan::make(life.catalogue, settings).ok());
   settings.without = {"zombie at ACK"};
   CHECK_FALSE(Plan::make(life.catalogue, settings).ok());
-  life.catalogue.steps.push_back({faults::request_fault(Kind::zombie, {"ACK"})});
-  CHECK(Plan::make(life.catalogue, settings).ok());
 }
 
 TEST_CASE("Time that is left goes to other occurrences, other seeds and lists, but never to an exclusion") {

@@ -18,11 +18,8 @@ TEST_CASE("A report quotes the failed assertion and not the noise around it") {
       "log\nTraceback (most recent call last):\n  File \"t.py\", line 7, in <module>\n"
       "    assert service.poll() is None\n           ^^^^^^\nAssertionError: 4711\nlog\n";
   CHECK(failure_excerpt(python) == Texts{"    assert service.poll() is None", "AssertionError: 4711"});
-  CHECK(failure_signature(python) == "assert service.poll() is None AssertionError:");
-  CHECK(may_concern_process(python));
   const std::string node = "warning\nAssertionError [ERR_ASSERTION]: 5 == 6\n    at run (node:assert:1)\n";
   CHECK(failure_excerpt(node) == Texts{"AssertionError [ERR_ASSERTION]: 5 == 6"});
-  CHECK_FALSE(may_concern_process(node));
   CHECK(failure_excerpt("one\ntwo\n") == Texts{"one", "two"});
   CHECK(failure_excerpt("code: 'ERR_ASSERTION'\nexpected:\n1\n2\n3\n4\n5\n6\n7\nactual:\n  1\noperator: x\n")
             .back() == "actual: 1");

@@ -114,7 +114,7 @@ void try_case(const Case& one, Player& player, Settings settings, const VirtualB
   CAPTURE(one.fault, one.promise);
   REQUIRE(settings.promises.add_text(one.promise, "test").ok());
   const auto baseline = std::make_shared<VirtualBaseline>(measured);
-  baseline->learn(oracle::measure(*measured.runs, settings.promises, {}, oracle::TimeKind::simulated));
+  baseline->learn(oracle::measure(*measured.runs, settings.promises));
   Trial trial = find_trials(baseline->state.catalogue, one.fault).first.at(0);
   CHECK_FALSE(trial.faults.empty());
   trial.seed = settings.seed;

@@ -15,10 +15,8 @@ Outcome outcome_of(const std::string& fault, VerdictKind kind) {
 }
 
 struct Stub : Runner {
-  Stub(const Texts& names, bool is_repeatable) {
-    state.catalogue.is_repeatable = state.summary.virtual_time = is_repeatable;
+  explicit Stub(const Texts& names) {
     state.summary.command = "test";
-    state.catalogue.work.emplace_back();
     for (const std::string& name : names) state.catalogue.listed.push_back(faults::own_fault(name));
   }
 
@@ -42,21 +40,9 @@ bool passes(const Summary& summary) {
   return conclusion_of(summary) == Conclusion::passed;
 }
 
-TEST_CASE(
-    "In real time a failure that does not recur is not confirmed, and the next with its cause is repeated") {
-  Stub stub({"a", "b"}, false);
-  stub.verdict = [&stub](const Job&) {
-    return outcome_of("", stub.played.size() == 3 ? VerdictKind::passed : VerdictKind::stuck);
-  };
-  const Summary& summary = stub.search();
-  CHECK(stub.played == Texts{"a #1", "a #1", "a #1", "b #1", "b #1", "b #1"});
-  REQUIRE(summary.findings.size() == 1);
-  CHECK((summary.findings[0].confirmed && summary.findings[0].example.fault == "b #1"));
-}
-
-TEST_CASE("In virtual time a failure counts only if it recurs from a new start") {
+TEST_CASE("A failure counts only if it recurs from a new start") {
   const bool needs_snapshot = GENERATE(false, true);
-  Stub stub({"a", "b"}, true);
+  Stub stub({"a", "b"});
   stub.verdict = [&](const Job& job) {
     const bool fails = job.trial.name() == "a #1" && !(needs_snapshot && job.is_thorough);
     return outcome_of("", fails ? VerdictKind::lost : VerdictKind::passed);
@@ -69,7 +55,7 @@ TEST_CASE("In virtual time a failure counts only if it recurs from a new start")
 }
 
 TEST_CASE("A confirmation that the time has cut short refutes nothing") {
-  Stub stub({"a"}, true);
+  Stub stub({"a"});
   stub.verdict = [](const Job& job) {
     Outcome outcome = outcome_of("", job.is_thorough ? VerdictKind::timed_out : VerdictKind::lost);
     if (job.is_thorough) outcome.test = TestEnd::given_up;
@@ -80,8 +66,20 @@ TEST_CASE("A confirmation that the time has cut short refutes nothing") {
   CHECK(text.find("did not recur") == std::string::npos);
 }
 
+TEST_CASE("A failure of a run that was given up never ends in a pass") {
+  const Stub stub({"a", "b"});
+  const Plan plan = Plan::make(stub.state.catalogue, {}).value();
+  Sweep sweep(plan, 1);
+  sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::passed));
+  Outcome last = outcome_of("b", GENERATE(VerdictKind::lost, VerdictKind::stuck));
+  last.test = TestEnd::given_up;
+  sweep.finish(sweep.next().value(), last);
+  CHECK(sweep.findings().size() == 1);
+  CHECK_FALSE(passes({.planned = 2, .outcomes = sweep.outcomes(), .findings = sweep.findings()}));
+}
+
 TEST_CASE("One verdict in two circumstances is two findings") {
-  Stub stub({"a", "b", "c"}, true);
+  Stub stub({"a", "b", "c"});
   stub.verdict = [](const Job& job) {
     Outcome outcome = outcome_of("", VerdictKind::check_differs);
     outcome.circumstance = job.trial.name() == "b #1" ? Circumstance::at_start : Circumstance::restart;
@@ -96,7 +94,7 @@ TEST_CASE("One verdict in two circumstances is two findings") {
 
 TEST_CASE("A list belongs to the finding of a fault that fails alike alone") {
   const VerdictKind kind_of_lists = GENERATE(VerdictKind::reordered, VerdictKind::lost);
-  Stub stub({"a", "b"}, true);
+  Stub stub({"a", "b"});
   stub.settings.random_lists = 10;
   stub.verdict = [kind_of_lists](const Job& job) {
     if (job.trial.name().find("a #1") == std::string::npos) return Outcome();
@@ -112,7 +110,7 @@ TEST_CASE("A list belongs to the finding of a fault that fails alike alone") {
 
 TEST_CASE("A pair is left out if one of its faults fails alone, and the report says so") {
   const bool fails_alone = GENERATE(false, true);
-  Stub stub({"a", "b"}, true);
+  Stub stub({"a", "b"});
   for (Fault& fault : stub.state.catalogue.listed) fault.target.is_service = true;
   stub.state.catalogue.outages.push_back({.faults = stub.state.catalogue.listed});
   stub.verdict = [fails_alone](const Job& job) {
@@ -129,7 +127,7 @@ TEST_CASE(
   const std::uint64_t seed = GENERATE(range<std::uint64_t>(1, 13));
   std::set<std::string> results;
   for (const std::size_t jobs : {1U, wt::harness::WorkerPool::is_available() ? 3U : 1U}) {
-    Stub stub({"a", "b", "c", "d", "e", "f"}, true);
+    Stub stub({"a", "b", "c", "d", "e", "f"});
     stub.settings.jobs = jobs;
     stub.settings.random_lists = 20;
     stub.verdict = [seed](const Job& job) {
@@ -150,7 +148,7 @@ TEST_CASE(
 }
 
 TEST_CASE("A search that leaves a class untried is inconclusive, and its advice fits the front end") {
-  Stub stub({"a", "b"}, true);
+  Stub stub({"a", "b"});
   stub.settings.front_end = GENERATE(FrontEnd::command, FrontEnd::campaign);
   stub.settings.promises.allows_untried = GENERATE(false, true);
   stub.settings.time_ns = kMinute_ns;
@@ -168,7 +166,7 @@ TEST_CASE("A search that leaves a class untried is inconclusive, and its advice 
 }
 
 TEST_CASE("The outages come after the random lists, and a search that lacks only them passes and says so") {
-  Stub stub({"a", "b"}, true);
+  Stub stub({"a", "b"});
   stub.state.catalogue.outages.push_back({.faults = {faults::own_fault("long")}, .is_in_outage_stage = true});
   stub.settings.random_lists = 2;
   stub.settings.time_ns = kMinute_ns;
@@ -184,7 +182,7 @@ TEST_CASE("The outages come after the random lists, and a search that lacks only
 }
 
 TEST_CASE("Under a time limit the outages of calls go before the cluster's points, and keep their numbers") {
-  Stub stub({"a"}, true);
+  Stub stub({"a"});
   stub.state.catalogue.listed.push_back(
       {.kind = Kind::point, .stem = "inner", .point = "append.head.committed", .action = "crash"});
   stub.state.catalogue.outages.push_back(
@@ -202,7 +200,7 @@ TEST_CASE("Under a time limit the outages of calls go before the cluster's point
 }
 
 TEST_CASE("A time that ends before or among the outages of calls names those that it leaves untried") {
-  Stub stub({"a"}, true);
+  Stub stub({"a"});
   stub.state.catalogue.listed.push_back(
       {.kind = Kind::point, .stem = "inner", .point = "append.head.committed", .action = "crash"});
   for (const char* const stem : {"outage of send", "outage of commit"})
@@ -222,50 +220,20 @@ TEST_CASE("A time that ends before or among the outages of calls names those tha
   CHECK_THAT(stub.search().limits.at(0), Catch::Contains(words));
 }
 
-TEST_CASE("A failure is announced once, and in real time counts when the time ends before its repeats") {
-  const Stub stub({"a", "b"}, false);
+TEST_CASE("A failure is announced once") {
+  const Stub stub({"a", "b"});
   const Plan plan = Plan::make(stub.state.catalogue, {}).value();
-  Sweep sweep(plan, 2, false);
+  Sweep sweep(plan, 2);
   const Job first = sweep.next().value();
   const Job second = sweep.next().value();
   CHECK(sweep.finish(first, outcome_of("a", VerdictKind::test_fails)));
   CHECK_FALSE(sweep.finish(second, outcome_of("b", VerdictKind::test_fails)));
-  const bool is_refuted = GENERATE(false, true);
-  if (is_refuted) sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::passed));
-  sweep.abandon();
-  CHECK(sweep.findings().at(0).confirmed == !is_refuted);
-}
-
-TEST_CASE("A failure of a run that was given up never ends in a pass, and counts only if it is proved") {
-  const Stub stub({"a", "b"}, false);
-  const Plan plan = Plan::make(stub.state.catalogue, {}).value();
-  Sweep sweep(plan, 1, false);
-  sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::passed));
-  Outcome last = outcome_of("b", GENERATE(VerdictKind::lost, VerdictKind::stuck));
-  last.test = TestEnd::given_up;
-  sweep.finish(sweep.next().value(), last);
-  sweep.abandon();
-  CHECK(counts(sweep.findings().at(0)) == (last.verdict.kind == VerdictKind::lost));
-  CHECK_FALSE(passes({.planned = 2, .outcomes = sweep.outcomes(), .findings = sweep.findings()}));
-}
-
-TEST_CASE("One patient run tells a test that hangs from one with a long deadline") {
-  const Stub stub({"a", "b"}, false);
-  const Plan plan = Plan::make(stub.state.catalogue, {}).value();
-  Sweep sweep(plan, 1, false);
-  sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::timed_out));
-  const Job again = sweep.next().value();
-  CHECK((again.trial.name() == "a #1" && again.patient));
-  const bool hangs = GENERATE(false, true);
-  sweep.finish(again, outcome_of("a", hangs ? VerdictKind::timed_out : VerdictKind::passed));
-  CHECK(sweep.outcomes().size() == 1);
-  CHECK(sweep.next().value().patient == !hangs);
 }
 
 TEST_CASE("A client's known defect does not accuse the service, also in a result of 0.4.0") {
   Outcome outcome = outcome_of("fault", VerdictKind::stuck);
   outcome.verdict.known_defect = "the client never fetches";
-  Summary summary;
+  Summary summary{.virtual_time = false};
   summary.findings.push_back({outcome, {"fault"}, 0, 0, true});
   CHECK_THAT(results_text(summary), Catch::StartsWith("\nclient    stuck: A defect of the client library"));
   summary.known = {"lost in invoices"};

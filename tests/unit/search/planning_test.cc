@@ -13,7 +13,7 @@ using Texts = std::vector<std::string>;
 
 SearchState list_faults(const History& first, const History& second, const Settings& settings = {}) {
   SearchState state;
-  add_request_steps(oracle::measure({{{first}, {second}}}, {}, settings.overrides), settings, "", state);
+  add_request_steps(oracle::measure({{{first}, {second}}}, {}, settings.overrides), settings, state);
   describe_gaps(settings, state);
   return state;
 }
@@ -40,24 +40,6 @@ TEST_CASE("a service inside the test's process gets faults on its own topics onl
                                        "kill at', 'zombie at': the service cannot be restarted.")));
 }
 
-TEST_CASE("on the wall clock, a refusal waits until a new record would have a later timestamp") {
-  const auto delay_ns = [](const History& history, oracle::TimeKind time) {
-    SearchState state;
-    add_request_steps(oracle::measure({{{history}, {history}}}, {}, {}, time), {}, "", state);
-    const std::string name = history.requests.back().pulsar ? "refuse SEND" : "refuse Produce";
-    const Trial trial = find_trials(state.catalogue, name + " invoices by rdkafka").first.at(0);
-    const DurationNs ruled_ns = number_at(rule_of(trial.faults[0]), "delay_ms") * kMillisecond_ns;
-    CHECK(facts_of(trial).refusal_delay_ns == ruled_ns);
-    return ruled_ns;
-  };
-  History history = billing();
-  CHECK(delay_ns(history, oracle::TimeKind::real) == 2 * kMillisecond_ns);
-  CHECK(delay_ns(history, oracle::TimeKind::simulated) == 0);
-  CHECK(delay_ns(with_pulsar(history), oracle::TimeKind::real) == 0);
-  history.frozen_clock = true;
-  CHECK(delay_ns(history, oracle::TimeKind::real) == 0);
-}
-
 TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {
   History history = with_pulsar(billing());
   const auto rule_named = [&history](const std::string& name) {
@@ -66,7 +48,6 @@ TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {
   };
   CHECK(text_at(rule_named("refuse SEND invoices by rdkafka"), "error") == "NotAllowedError");
   CHECK(text_at(rule_named("retriable error to SEND invoices by rdkafka"), "error") == "PersistenceError");
-  CHECK(rule_named("retriable error to SUBSCRIBE orders by rdkafka").is_null());
   CHECK(text_at(rule_named("lose response to SEND invoices by rdkafka"), "action") == "close_after");
   CHECK(text_at(rule_named("zombie at ACK orders by rdkafka"), "action") == "pause_client");
   CHECK(text_at(rule_named("evict before ACK orders by rdkafka"), "action") == "expire_member");
@@ -100,28 +81,6 @@ TEST_CASE("the faults of replication need a replicated log, and two of them need
   CHECK(planned() == std::vector<std::string>{"lagging followers", "power failure"});
   history.replication["invoices"].allows_unclean_election = true;
   CHECK(planned() == std::vector<std::string>{"lagging followers", "power failure", "unclean election"});
-}
-
-TEST_CASE("a kill at a worker's request strikes the main process of its service") {
-  constexpr int kWorker = 22;
-  oracle::test::Script script;
-  script.history.processes[kService].ancestors = {kTest};
-  script.history.processes[kWorker] = script.history.processes[kService];
-  script.history.processes[kWorker].ancestors = {kService, kTest};
-  script.feed();
-  script.read(kService, "orders", 0);
-  script.commit(kService, "orders", 1);
-  script.invoice(0, kWorker);
-  script.read(kTest, "invoices", 0);
-  const Catalogue catalogue = list_faults(script.history, script.history).catalogue;
-  CHECK(find_trials(catalogue, "kill before Produce invoices by rdkafka")
-            .first.at(0)
-            .faults.at(0)
-            .target.generations == 1);
-  CHECK(find_trials(catalogue, "kill after OffsetCommit orders by rdkafka")
-            .first.at(0)
-            .faults.at(0)
-            .target.generations == 0);
 }
 
 TEST_CASE("a rebalance needs a member of a group, and a stall with a kill one that commits late") {
@@ -180,8 +139,6 @@ TEST_CASE("every planned fault can be named, and kills come first") {
   for (const char* wrong :
        {"", "kill before Produce orders by rdkafka #1", "slow Produce invoices by rdkafka #0"})
     CHECK(find_trials(catalogue, wrong).first.empty());
-  CHECK(
-      find_trials(catalogue, "deliver twice at Fetch orders by rdkafka").first.at(0).has({Kind::rebalance}));
   Texts shared;
   for (settings.shards = 3; settings.shard < settings.shards; ++settings.shard) {
     const Texts part = names_of(Plan::make(catalogue, settings)->listed());

@@ -30,9 +30,6 @@ void note_for_failed_test_run(const std::string& /*text*/) {}
 const PauseLink* pauses_of_test_run() {
   return nullptr;
 }
-bool has_broker_pauses_in_test_run() {
-  return false;
-}
 void count_in_test_run(int /*clusters*/, int /*requests*/) {}
 
 std::size_t usable_cores(const std::string& /*root*/) {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-namespace wt::harness::skip {
+namespace wt::harness {
 
 class Descriptor {
  public:
@@ -41,4 +41,4 @@ inline std::string read_to_end(const Descriptor& file) {
   return text;
 }
 
-}  // namespace wt::harness::skip
+}  // namespace wt::harness

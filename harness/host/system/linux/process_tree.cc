@@ -136,8 +136,6 @@ std::optional<ProcessState> state_of_process(int pid) {
   constexpr std::uint64_t kForkedWithoutExec = 0x40;  // PF_FORKNOEXEC
   state.forked = (number_in(fields[6]) & kForkedWithoutExec) != 0;
   if (fields.size() > 35) {
-    state.stack_address = number_in(fields[25]);
-    state.is_thread = fields[35] == "-1";  // Only a thread has no exit signal.
   }
   if (fields.size() > 49) state.wait_status = static_cast<int>(number_in(fields[49]));
   return state;
@@ -187,11 +185,6 @@ int origin_of(int pid) {
   return pid;
 }
 
-int newest_pid() {
-  const std::vector<std::string> fields = read_parts("/proc/loadavg", ' ');
-  return fields.size() < 5 ? 0 : static_cast<int>(number_in(fields[4]));
-}
-
 std::optional<Launch> launch_of(int pid) {
   Launch launch;
   launch.arguments = arguments_of(pid);
@@ -202,28 +195,14 @@ std::optional<Launch> launch_of(int pid) {
   return with_program(std::move(launch), proc_path(pid, "exe"));
 }
 
-std::optional<Launch> shell_launch(const std::string& command, const std::string& folder,
-                                   const std::vector<std::string>& variables) {
-  // Of two variables with the same name, the shell keeps the later one.
-  Launch launch{{"sh", "-c", command}, {}, folder, nullptr};
-  for (char** variable = environ; *variable != nullptr; ++variable)
-    launch.environment.emplace_back(*variable);
-  launch.environment.insert(launch.environment.end(), variables.begin(), variables.end());
-  return with_program(std::move(launch), "/bin/sh");
-}
-
-int start_process(const Launch& launch, const std::string& output) {
-  const int file = output.empty() ? -1 : open_file(output, O_WRONLY | O_CREAT | O_APPEND);
-  const int stream = file < 0 ? STDERR_FILENO : file;
-  const int child = start_program({.arguments = launch.arguments,
-                                   .environment = launch.environment,
-                                   .descriptors = {{STDOUT_FILENO, stream}, {STDERR_FILENO, stream}},
-                                   .folder = launch.folder,
-                                   .has_own_group = false,
-                                   .keeps_ignored_signals = true,
-                                   .open_program = *launch.program});
-  if (file >= 0) ::close(file);
-  return child;
+int start_process(const Launch& launch) {
+  return start_program({.arguments = launch.arguments,
+                        .environment = launch.environment,
+                        .descriptors = {{STDOUT_FILENO, STDERR_FILENO}, {STDERR_FILENO, STDERR_FILENO}},
+                        .folder = launch.folder,
+                        .has_own_group = false,
+                        .keeps_ignored_signals = true,
+                        .open_program = *launch.program});
 }
 
 std::string own_program() {
@@ -258,21 +237,6 @@ std::vector<std::uint64_t> sockets_of(int pid) {
     if (target.starts_with(kPrefix)) inodes.push_back(number_in(target, kPrefix.size()));
   }
   return inodes;
-}
-
-bool listens_on_tcp(int pid) {
-  const std::vector<std::uint64_t> inodes = sockets_of(pid);
-  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
-    std::ifstream file(table);
-    std::string line;
-    // After its heading, a table begins with the sockets in the state 0A, LISTEN.
-    for (std::getline(file, line); std::getline(file, line);) {
-      const std::vector<std::string> fields = fields_of(line);
-      if (fields.size() < 10 || fields[3] != "0A") break;
-      if (std::count(inodes.begin(), inodes.end(), number_in(fields[9])) > 0) return true;
-    }
-  }
-  return false;
 }
 
 }  // namespace wt::harness

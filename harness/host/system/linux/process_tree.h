@@ -15,9 +15,7 @@ struct ProcessState {
   std::uint64_t start_ticks = 0;  // It tells a process from a later one with the same id.
   bool ended = false;             // The parent has not collected it yet.
   int wait_status = 0;            // It is valid once the process has ended.
-  bool is_thread = false;
-  bool forked = false;              // It has executed no program since its fork.
-  std::uint64_t stack_address = 0;  // It changes when the process executes another program.
+  bool forked = false;            // It has executed no program since its fork.
 };
 std::optional<ProcessState> state_of_process(int pid);
 
@@ -28,8 +26,6 @@ bool descends_from(int pid, int root);
 // Returns the nearest process, from `pid` upwards, whose command line can start it. A forked worker has only
 // a copy of its parent's command line.
 int origin_of(int pid);
-// Returns the id that the kernel has given out last, or 0 where it does not tell.
-int newest_pid();
 // Returns the path of this program.
 std::string own_program();
 
@@ -42,12 +38,9 @@ struct Launch {
 };
 // The arguments and the folder are the present ones, which the process may have changed since its start.
 std::optional<Launch> launch_of(int pid);
-// The command gets this process's environment, in which `variables` (NAME=VALUE) take precedence.
-std::optional<Launch> shell_launch(const std::string& command, const std::string& folder,
-                                   const std::vector<std::string>& variables);
-// Returns the id of the new child, or -1. The child appends to the file `output`, or without one writes to
-// this process's standard error. It is killed when the calling thread ends.
-int start_process(const Launch& launch, const std::string& output);
+// Returns the id of the new child, or -1. The child writes to this process's standard error. It is killed
+// when the calling thread ends.
+int start_process(const Launch& launch);
 
 // The IPv4 addresses and ports of a connection, in network byte order.
 struct TcpEnds {
@@ -61,6 +54,5 @@ std::optional<TcpEnds> ends_of(int descriptor);
 // Returns 0 when the socket at the client's end is gone.
 std::uint64_t client_socket_inode(const TcpEnds& ends);
 std::vector<std::uint64_t> sockets_of(int pid);
-bool listens_on_tcp(int pid);
 
 }  // namespace wt::harness

@@ -16,7 +16,7 @@ const ClockLink* clock_link() {
   return found;
 }
 
-// The preload library has already shifted what the system's clock returns.
+// The shim has already shifted what the system's clock returns.
 class SharedWallClock final : public WallClock {
  public:
   std::int64_t monotonic_ns() override { return system_wall_clock().monotonic_ns(); }

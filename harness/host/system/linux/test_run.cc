@@ -50,11 +50,6 @@ const PauseLink* pauses_of_test_run() {
   return function == nullptr ? nullptr : reinterpret_cast<const PauseLink* (*)()>(function)();
 }
 
-bool has_broker_pauses_in_test_run() {
-  static const bool has_them = ::dlsym(RTLD_DEFAULT, WT_TEST_BROKER_PAUSES_FUNCTION) != nullptr;
-  return has_them;
-}
-
 void mark_cluster_thread() {
   if (is_in_test_run()) ::prctl(PR_SET_NAME, WT_CLUSTER_THREAD);
 }

@@ -14,7 +14,7 @@ using test::Script;
 Judgement decided(const Baseline& baseline, const Script& run, FaultFacts faults = {}) {
   faults.count = 1;
   faults.struck_ns = 0;
-  return decide(&baseline, {.history = run.history, .ending = Ending::settled}, faults);
+  return decide(&baseline, {.history = run.history}, faults);
 }
 
 Script billed() {
@@ -163,7 +163,7 @@ TEST_CASE("A service that commits nothing after a failed write is stuck, and has
 TEST_CASE("Harm without faults is a doubt until a promise accepts it") {
   const auto doubts = [](const History& history, const std::string& promise = "") {
     const Observation run{history};
-    return measure({{run}, {}, run}, test::promised(promise), {}, TimeKind::simulated).doubts.size();
+    return measure({{run}, {}, run}, test::promised(promise)).doubts.size();
   };
   History refused = billed().history;
   CHECK(doubts(refused) == 0);

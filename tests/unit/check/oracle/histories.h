@@ -21,6 +21,7 @@ struct Script {
   Script() {
     history.processes[kTest].arguments = {"python3", "orders_flow.py"};
     history.processes[kService].arguments = {"python3", "-u", "/app/tests/billing.py"};
+    history.processes[kService].declared_main = kService;
   }
 
   ClientRequest& request(int pid, const std::string& api, const std::string& topic) {
@@ -83,6 +84,7 @@ struct Script {
     history.changes.push_back({history.end_ns, ProcessChange::Kind::killed, kService});
     history.changes.push_back({history.end_ns, ProcessChange::Kind::started, kReplacement});
     history.processes[kReplacement] = history.processes[kService];
+    history.processes[kReplacement].declared_main = kReplacement;
     history.processes[kReplacement].replacement = true;
   }
   void fault() {

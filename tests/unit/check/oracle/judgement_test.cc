@@ -15,11 +15,10 @@ struct Judged : Script {
   FaultFacts faults{.count = 1, .at_requests = 1, .is_restartable = true};
   TestResult test;
   std::optional<CheckOutput> check;
-  Ending ending = Ending::with_test;
 
   Verdict result(bool test_fails) {
     test.failed = test_fails;
-    return judge(baseline, {history, test, check, ending}, faults).verdict;
+    return judge(baseline, {history, test, check}, faults).verdict;
   }
   std::string if_passing() { return name_of(result(false)); }
   std::string if_failing() { return name_of(result(true)); }
@@ -48,7 +47,6 @@ struct Faulty : Judged {
 // The service writes to a database. It has received all three orders when the fault hits its first commit.
 struct Sink : Judged {
   Sink() {
-    history.processes[kService].ancestors = {kTest};
     feed();
     receive(kService);
     Script usual = static_cast<const Script&>(*this);
@@ -63,7 +61,6 @@ struct Sink : Judged {
     receive(pid);
     commit(pid, "orders", 3);
   }
-  DurationNs patience() const { return progress_of(baseline, faults, history).patience_ns; }
 };
 
 // A producer inside the test writes these values. '!' is the fault.
@@ -92,52 +89,31 @@ TEST_CASE("a test that fails is reported, with the note that may explain it") {
   CHECK(run.if_failing() == "allowed");
 }
 
-TEST_CASE("a run whose fault never struck is missed, unless it has come to rest with a difference") {
+TEST_CASE("a run whose fault never struck is missed, unless it shows a difference") {
   Faulty run;
   run.history.requests.back().hit = false;
   run.bill(2);
-  CHECK(run.if_passing() == "missed");
-  CHECK(run.if_failing() == "test-fails, missed");
-  run.ending = Ending::settled;
   CHECK(run.if_passing() == "lost");
   run.read(kService, "orders", 1);
   run.invoice(1);
   CHECK(run.if_passing() == "missed");
+  CHECK(run.if_failing() == "test-fails, missed");
 }
 
-TEST_CASE("a missing record is no finding while the test may have cut the work short") {
+TEST_CASE("a missing record is lost only when the service has gone on and its topic takes writes") {
   Faulty run;
   run.read(kService, "orders", 1);
-  CHECK(run.if_passing() == "not-judged");
-  CHECK(run.if_failing() == "test-fails");
-  run.wait();
-  CHECK(run.if_failing() == "stuck");
+  CHECK(run.if_passing() == "stuck");
   run.bill(2);
   CHECK(run.if_passing() == "lost");
   run.history.blocked_topics = {"invoices"};
-  run.wait();
-  CHECK(run.if_failing() == "stuck");
-}
-
-TEST_CASE("in real time a killed service is stuck only if another instance has been at work") {
-  Faulty run;
-  run.kill();
-  run.wait();
-  CHECK(run.if_passing() == "not-judged");
-  CHECK(run.if_failing() == "test-fails, not-judged");
-  run.request(kReplacement, "JoinGroup", "");
-  run.wait();
   CHECK(run.if_failing() == "stuck");
 }
 
 TEST_CASE("a declared service that sends no request after a crash is stuck") {
-  History usual = billing();
-  usual.processes[kService].declared_main = kService;
   Judged run;
-  run.baseline = baseline_of(usual);
+  run.baseline = baseline_of(billing());
   run.faults = {.count = 1, .struck_ns = 0};
-  run.ending = GENERATE(Ending::settled, Ending::waited);
-  run.history.processes = usual.processes;
   run.feed();
   const bool has_finished = GENERATE(false, true);
   for (int order = 0; has_finished && order < 3; ++order) run.bill(order);
@@ -149,43 +125,8 @@ TEST_CASE("a declared service that sends no request after a crash is stuck") {
   CHECK(is_survival(run.result(false).kind));
 }
 
-TEST_CASE("a stuck service is reported although the test ends its process on the way out") {
-  Faulty run;
-  run.wait();
-  run.change(Change::exited, kService);
-  run.change(Change::started, kReplacement);
-  CHECK(run.if_failing() == "stuck");
-  for (ProcessChange& change : run.history.changes) change.time_ns = kSecond_ns;
-  CHECK(run.if_failing() == "test-fails, not-judged");
-}
-
-TEST_CASE("a member that waits for its own former session is not stuck") {
-  Faulty run;
-  run.history.requests.back().api = "SyncGroup";
-  run.request(kService, "JoinGroup", "");
-  run.wait();
-  CHECK(run.if_failing() == "stuck");
-  run.history.requests.back().handled = false;
-  CHECK(run.if_failing() == "test-fails, not-judged");
-}
-
-TEST_CASE("a member that gives up its id at any other fault is not stuck either") {
-  const bool was_member = GENERATE(false, true);
-  const bool asks_for_id = GENERATE(false, true);
-  Judged run;
-  run.baseline = baseline_of(billing());
-  run.feed();
-  if (was_member) run.request(kService, "JoinGroup", "");
-  run.request(kService, "Metadata", "orders").hit = true;
-  if (asks_for_id) run.request(kService, "JoinGroup", "").lacks_member_id = true;
-  run.request(kService, "JoinGroup", "").handled = false;
-  run.wait();
-  CHECK(run.if_failing() == (was_member && asks_for_id ? "test-fails, not-judged" : "stuck"));
-}
-
 TEST_CASE("a service whose last commit has failed owes no other one") {
   Faulty run;
-  run.ending = Ending::settled;
   run.bill(1);
   run.read(kService, "orders", 2);
   run.invoice(2);
@@ -206,7 +147,7 @@ TEST_CASE("a changelog that is never committed is not unfinished input") {
       script.read(kService, "changelog", offset).client_id = "restorer";
     return script.history;
   };
-  const Observation run{.history = ledger(1), .ending = Ending::settled};
+  const Observation run{.history = ledger(1)};
   CHECK(name_of(judge(baseline_of(ledger(3)), run, {}).verdict) == "passed");
 }
 
@@ -279,7 +220,7 @@ TEST_CASE("a stall of librdkafka is recognised for each consumer, and only with 
     send(4, "OffsetCommit", "orders", "billing");
     CHECK(defect().empty());
   }
-  SECTION("in virtual time, only while a thread waits in the commit") {
+  SECTION("only while a thread waits in the commit") {
     ClientRequest& commit = send(1, "OffsetCommit", "orders", "billing");
     commit.hit = true;
     const TimeNs call_ns = commit.time_ns - kMillisecond_ns;
@@ -306,7 +247,7 @@ TEST_CASE("a stall of librdkafka is recognised for each consumer, and only with 
   }
 }
 
-TEST_CASE("a producer without input may reorder, lose, resend or tell its caller") {
+TEST_CASE("a producer without input may reorder, lose, resend or stop") {
   Judged run;
   run.baseline = baseline_of(published("123"));
   const auto verdict = [&run](const std::string& values, bool test_fails) {
@@ -317,14 +258,12 @@ TEST_CASE("a producer without input may reorder, lose, resend or tell its caller
     run.faults.refuses = true;
     CHECK(verdict("1!32", true) == "reordered");
     CHECK(verdict("1!3", true) == "lost");
-    CHECK(verdict("1!", true) == "test-fails");
+    CHECK(verdict("1!", true) == "stuck");
     CHECK(verdict("1!123", false) == "duplicate");
-    run.test.names_refusal = true;
-    CHECK(verdict("1!3", true) == "test-fails, surfaced");
   }
   SECTION("after a lost response") {
     run.faults.loses_response = true;
-    CHECK(verdict("1!3", true) == "test-fails, surfaced");
+    CHECK(verdict("1!3", true) == "stuck");
     CHECK(verdict("1!3", false) == "lost");
     CHECK(verdict("1!123", false) == "redelivered");
   }
@@ -388,17 +327,7 @@ TEST_CASE("a service is not stuck when the brokers have lost its input") {
 TEST_CASE("a redelivery counts only when the test or the check has seen its effect") {
   Sink run;
   run.faults.evicts = true;
-  run.test.end_ns = run.history.end_ns;
-  CHECK(run.if_passing() == "not-judged");
-  CHECK(run.patience() == 15 * kSecond_ns);
-  run.receive(kService);
-  CHECK(run.patience() == 7 * kSecond_ns);
-  run.commit(kService, "orders", 3);
-  CHECK(run.patience() == kSecond_ns);
-  CHECK(run.if_passing() == "not-judged");
-  run.test.end_ns = run.history.end_ns + 2 * kSecond_ns;
-  CHECK(run.if_passing() == "passed");
-  run.history.requests.back().time_ns = run.test.end_ns + 1;
+  run.redeliver(kService);
   CHECK(run.if_passing() == "not-judged");
   run.baseline.check = run.check = CheckOutput{0, "total 6\nrows 3\n"};
   CHECK(run.if_passing() == "passed");
@@ -412,8 +341,6 @@ TEST_CASE("the lines of the check are compared in any order, once the work is ov
     const Verdict verdict = run.result(false);
     return verdict_name(verdict.kind) + " " + symptom_name(verdict.symptom);
   };
-  CHECK(symptom(0, "a\n") == "not-judged ");
-  run.ending = Ending::settled;
   CHECK(symptom(0, "a\n") == "stuck work-left");
   run.redeliver(kService);
   CHECK(symptom(0, "b\na\n") == "passed ");
@@ -437,39 +364,21 @@ TEST_CASE("a check that fails or varies without faults is a doubt, and is not co
   CHECK(doubt({0, "a"}, {0, "b"}) == Doubt::Kind::check_unstable);
 }
 
-TEST_CASE("a replacement that exits before it works is a failed restart, whatever the test says") {
+TEST_CASE("a replacement that exits before it works leaves the service stuck, whatever the test says") {
   Sink run;
   run.kill();
   run.change(Change::exited, kReplacement);
-  CHECK(run.if_passing() == "not-restarted");
-  CHECK(run.if_failing() == "not-restarted");
-  run.redeliver(kReplacement);
-  CHECK(run.if_passing() == "passed");
+  CHECK(run.if_passing() == "stuck");
+  CHECK(run.if_failing() == "stuck");
 }
 
-TEST_CASE("accepting a failed or endless test does not make a pass of a run that has shown nothing") {
-  Sink run;
-  run.kill();
-  CHECK(run.if_failing() == "test-fails, not-judged");
-  run.allow(GENERATE("not-judged", "test-fails"));
-  CHECK(run.if_failing() == "not-judged");
-  run.redeliver(kReplacement);
-  run.test.stopped = true;
-  CHECK(run.if_failing() == "timed-out");
-  run.allow("timed-out");
-  CHECK(run.if_failing() == "not-judged");
-}
-
-TEST_CASE("a test that fails at any kill leaves the verdict to the topics and the check") {
+TEST_CASE("accepting a failed test does not make a pass of a run that has shown nothing") {
   Sink run;
   run.kill();
   run.redeliver(kReplacement);
-  run.test.fails_at_any_kill = true;
+  CHECK(run.if_passing() == "not-judged");
+  run.allow("test-fails");
   CHECK(run.if_failing() == "not-judged");
-  run.baseline.check = run.check = CheckOutput{0, "6"};
-  CHECK(run.if_failing() == "own-kill");
-  run.check->text = "12";
-  CHECK(run.if_failing() == "check-differs");
 }
 
 TEST_CASE("a service that cannot be restarted has given up only if it has stopped reading") {
@@ -512,40 +421,20 @@ TEST_CASE("a refusal that the library retries, and a kill that leaves no work, a
     run.history.requests.back().fingerprint = 7;
     CHECK(run.if_passing() == "not-judged");
   }
-  SECTION("a new send with the same timestamp, right after a delayed refusal") {
-    run.faults.refuses = true;
-    run.fault();
-    run.history.requests.back().fingerprint = 7;
-    const TimeNs refused_ns = run.history.requests.back().time_ns;
-    ClientRequest& again = run.request(kService, "Produce", "invoices");
-    again.fingerprint = 7;
-    again.time_ns = refused_ns + 6 * kMillisecond_ns;
-    run.wait();
-    CHECK(run.if_passing() == "not-judged");
-    run.faults.refusal_delay_ns = 2 * kMillisecond_ns;
-    CHECK(run.if_passing() == "passed");
-  }
   SECTION("kill") {
     run.faults.kills = true;
     run.request(kService, "OffsetCommit", "orders").hit = true;
     run.kill();
+    run.request(kReplacement, "JoinGroup", "");
     CHECK(run.if_passing() == "not-judged");
     run.read(kReplacement, "orders", 2);
     CHECK(run.if_passing() == "passed");
   }
 }
 
-TEST_CASE("waits grow with the start and the steps of the runs without faults") {
-  History slow = billing();
-  for (ClientRequest& request : slow.requests) request.time_ns += 17 * kSecond_ns;
-  const Baseline baseline = baseline_of(slow);
-  CHECK(progress_of(baseline, {}, {}).patience_ns > 34 * kSecond_ns);
-  CHECK(stuck_after(baseline) > 33 * kSecond_ns);
-}
-
 TEST_CASE("a topic with a new name in each run is compared under its pattern") {
   const Baseline baseline = measure({{{billing(kService, "orders-a1")}, {billing(kService, "orders-b2")}}});
-  Observation run{.history = billing(kService, "orders-c3"), .ending = Ending::waited};
+  Observation run{.history = billing(kService, "orders-c3")};
   CHECK(name_of(judge(baseline, run, {}).verdict) == "stuck");
   generalize_topics(baseline, run.history);
   CHECK(name_of(judge(baseline, run, {}).verdict) == "passed");
@@ -553,7 +442,6 @@ TEST_CASE("a topic with a new name in each run is compared under its pattern") {
 
 TEST_CASE("A late commit that rewinds the group leaves no work") {
   Faulty run;
-  run.ending = Ending::settled;
   run.finish();
   run.commit(kService, "orders", 1);
   run.wait();
@@ -573,8 +461,7 @@ TEST_CASE("A changed record is shown beside the one that it resembles most") {
     return script.history;
   };
   const Judgement judgement =
-      judge(baseline_of(totals({{2, 35}, {5, 85}})),
-            {totals({{2, 35}, {2, 25}, {5, 75}}), {}, {}, Ending::settled}, {.count = 1});
+      judge(baseline_of(totals({{2, 35}, {5, 85}})), {totals({{2, 35}, {2, 25}, {5, 75}})}, {.count = 1});
   const auto changed = std::ranges::find(judgement.differences, Symptom::changed_record, &Verdict::symptom);
   REQUIRE(changed != judgement.differences.end());
   CHECK(changed->parts == "value.total");
@@ -583,7 +470,7 @@ TEST_CASE("A changed record is shown beside the one that it resembles most") {
 TEST_CASE("A promise of exactly once draws a warning where duplicates are allowed") {
   const Baseline baseline =
       baseline_of(billing(), promised("topic: 'invoices' exactly_once: true allow: 'duplicate'"));
-  CHECK_THAT(unmatched_promises({&baseline, 1}).value().at(0), Catch::Contains("has no effect"));
+  CHECK_THAT(unmatched_promises(baseline).value().at(0), Catch::Contains("has no effect"));
 }
 
 }  // namespace

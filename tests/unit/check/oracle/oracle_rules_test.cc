@@ -40,10 +40,9 @@ class Play : Script {
     for (const std::string& step : std::vector<std::string>(absl::StrSplit(steps, ' '))) take(step);
     if (committed_ != 0) commit(pid_, "orders", committed_ < 0 ? ends["orders"] : committed_);
     history.wall_end_ns = history.wall_start_ns + history.end_ns;
-    history.processes[kService].declared_main = kService;
   }
 
-  Observation observed() const { return {.history = history, .ending = Ending::settled}; }
+  Observation observed() const { return {.history = history}; }
 
  private:
   std::string new_id() {
@@ -130,7 +129,7 @@ Baseline measured(const Vector& row) {
     return Play(steps.empty() ? row.usual : steps, world).observed();
   };
   return measure({{run("", 0), run("", 1), run("", 2)}, {run(row.schedule, 0), run("", 0)}, run(row.idle, 0)},
-                 promised(row.promise), {}, TimeKind::simulated);
+                 promised(row.promise));
 }
 
 Judgement judged(const Baseline& baseline, const std::string& steps) {
@@ -403,7 +402,7 @@ TEST_CASE("a successor has skipped its input only if it reads from the end") {
     for (const int pid : {kService, kReplacement}) script.history.processes[pid].declared_main = pid;
     script.request(kReplacement, "ListOffsets", "orders");
     if (reads) script.fetch_at_end(kReplacement, "orders");
-    const Observation run{.history = script.history, .ending = Ending::settled};
+    const Observation run{.history = script.history};
     return verdict_name(judge(baseline, run, {.count = 1, .struck_ns = 0}).verdict.kind);
   };
   CHECK(verdict(true) == "lost");
@@ -499,7 +498,7 @@ TEST_CASE("two bugs with one verdict have different causes") {
 TEST_CASE("a promise that matches nothing draws a warning, and such an option an error") {
   const auto warning = [](const std::string& promise) {
     const Baseline baseline = measured({.usual = three("{'n':'a_#','all':[1]}"), .promise = promise});
-    return absl::StrJoin(unmatched_promises({&baseline, 1}).value(), "");
+    return absl::StrJoin(unmatched_promises(baseline).value(), "");
   };
   for (const char* known :
        {"varies: 'value.n#2'", "topic: 'o*' items: 'value.all'", "topic: 'orders' allow: 'lost'"})
@@ -511,7 +510,7 @@ TEST_CASE("a promise that matches nothing draws a warning, and such an option an
   Promises options;
   options.add_exactly_once("orders");
   const Baseline baseline = baseline_of(billing(), options);
-  CHECK(unmatched_promises({&baseline, 1}).status().code() == StatusCode::kNotFound);
+  CHECK(unmatched_promises(baseline).status().code() == StatusCode::kNotFound);
 }
 
 TEST_CASE("a periodic record is no sign of progress") {
@@ -519,7 +518,6 @@ TEST_CASE("a periodic record is no sign of progress") {
   const Baseline baseline = measured({.usual = kAll + " beat//alive", .idle = kAll + beats});
   const Progress short_run = progress_of(baseline, {}, Play(kAll, 0).observed().history);
   const Progress long_run = progress_of(baseline, {}, Play(kAll + beats, 0).observed().history);
-  CHECK(long_run.events == short_run.events);
   CHECK(long_run.idle_ns > short_run.idle_ns);
 }
 

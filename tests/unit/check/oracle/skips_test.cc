@@ -9,7 +9,6 @@ namespace {
 struct Sink : Script {
   Baseline baseline;
   CheckOutput check{0, "0\n1\n2\n"};
-  Ending ending = Ending::settled;
 
   explicit Sink(bool has_check = true) {
     feed();
@@ -32,7 +31,7 @@ struct Sink : Script {
   }
   Verdict verdict() {
     history.end_ns += 30 * kSecond_ns;
-    const Observation run{history, {}, baseline.check ? std::optional(check) : std::nullopt, ending};
+    const Observation run{history, {}, baseline.check ? std::optional(check) : std::nullopt};
     return judge(baseline, run, {.count = 1, .at_requests = 1, .is_restartable = true}).verdict;
   }
 };
@@ -90,15 +89,6 @@ TEST_CASE("a consumer that measures its lag, or reads the records later, has ski
   CHECK(name_of(run.verdict()) == "passed");
   run.check.text = "1\n2\n";
   CHECK(run.verdict().symptom == Symptom::check_lacks_lines);
-}
-
-TEST_CASE("a skip decides nothing while the run has not settled") {
-  Sink run;
-  run.receive(kService, 0, 1);
-  run.restart();
-  run.fetch_at_end(kReplacement, "orders");
-  run.ending = Ending::with_test;
-  CHECK(name_of(run.verdict()) == "not-judged");
 }
 
 TEST_CASE("a changelog that is resumed at its end is no skipped input") {

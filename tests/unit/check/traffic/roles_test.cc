@@ -1,13 +1,9 @@
 // The forms that a service can take, and which of them can be killed.
-
-#include "harness/check/traffic/history_reader.h"
 #include "tests/catch.h"
 #include "tests/unit/check/oracle/histories.h"
 
 namespace wt::harness::oracle::test::roles {
 namespace {
-
-constexpr int kWorker = 30;
 
 // Returns what the service does, such as "read:orders".
 std::set<std::string> service_of(const History& history) {
@@ -16,10 +12,6 @@ std::set<std::string> service_of(const History& history) {
     if (activity.service) accesses.insert((activity.writes ? "write:" : "read:") + activity.topic);
   }
   return accesses;
-}
-
-bool is_killable(const History& history) {
-  return infer_roles(history).restartable.contains(kService);
 }
 
 std::string limits_of(const History& history) {
@@ -49,54 +41,21 @@ TEST_CASE("a second input that the test feeds later is no output") {
   CHECK(service_of(script.history) == std::set<std::string>{"read:prices", "read:orders", "write:invoices"});
 }
 
-TEST_CASE("a main process that consumes and its worker that produces are one service") {
-  Script script;
-  script.history.processes[kService].ancestors = {kTest};
-  script.history.processes[kWorker] = script.history.processes[kService];
-  script.history.processes[kWorker].ancestors = {kService, kTest};
-  script.history.processes[kWorker].origin = GENERATE(0, kService);
-  script.feed();
-  script.read(kService, "orders", 0);
-  script.commit(kService, "orders", 1);
-  script.invoice(0, kWorker);
-  script.read(kTest, "invoices", 0);
-  const Baseline baseline = baseline_of(script.history);
-  CHECK(baseline.roles.restartable == std::map<int, int>{{kService, 0}, {kWorker, 1}});
-  CHECK(baseline.outputs.contains("invoices"));
-}
-
-TEST_CASE("a service that the test has forked gets faults, but no restart that would run the test again") {
+TEST_CASE("a process that also has a client of the test is not killed") {
   History history = billing();
-  history.processes[kTest].arguments = history.processes[kService].arguments = {"pytest"};
-  history.processes[kService].ancestors = {kTest};
-  history.processes[kService].origin = kTest;
-  CHECK(service_of(history).contains("write:invoices"));
-  CHECK_FALSE(is_killable(history));
-  CHECK_THAT(limits_of(history), Catch::Contains("the test has forked it"));
-}
-
-TEST_CASE("a relay without input is killed unless the test may be calling it") {
-  Script script;
-  script.history.processes[kService].ancestors = {kTest};
-  script.invoice(0);
-  script.read(kTest, "invoices", 0);
-  CHECK(is_killable(script.history));
-  CHECK_THAT(limits_of(script.history), Catch::Contains("The roles are a guess"));
-  script.history.processes[kService].listens = true;
-  CHECK_FALSE(is_killable(script.history));
-  script.history.processes[kService].declared_main = kService;
-  CHECK(is_killable(script.history));
-  CHECK_THAT(limits_of(script.history), !Catch::Contains("guess"));
+  CHECK(infer_roles(history).restartable == std::set<int>{kService});
+  const Roles roles = infer_roles(history, {.spare = {"read:orders"}});
+  CHECK(roles.restartable.empty());
+  CHECK(roles.unkillable == std::set<std::string>{"billing.py"});
 }
 
 TEST_CASE("a declared service is the service, whatever its name and its traffic suggest") {
   History history = billing();
-  history.processes[kTest].ancestors = {5};
-  traffic::add_processes(R"({"event":"started","pid":5,"declared":true,"time_ns":1})", history);
-  CHECK(history.changes.empty());
-  history.requests = billing().requests;
+  history.processes[kTest].declared_main = kTest;
+  history.processes[kService].declared_main = 0;
   CHECK(service_of(history) == std::set<std::string>{"write:orders", "read:invoices"});
-  CHECK(infer_roles(history).restartable == std::map<int, int>{{kTest, 1}});
+  CHECK(infer_roles(history).restartable == std::set<int>{kTest});
+  CHECK_THAT(limits_of(history), !Catch::Contains("guess"));
 }
 
 TEST_CASE("a member that never commits while it works is named") {
@@ -105,11 +64,11 @@ TEST_CASE("a member that never commits while it works is named") {
   script.request(kService, "OffsetFetch", "orders").group = "billing";
   script.read(kService, "orders", 0);
   script.invoice(0);
-  CHECK_THAT(limits_of(script.history), Catch::Contains("did not commit orders"));
+  CHECK_THAT(limits_of(script.history), Catch::Contains("never commits orders"));
   CHECK(baseline_of(script.history).commits_late);
   script.commit(kService, "orders", 1);
   script.bill(1);
-  CHECK_THAT(limits_of(script.history), !Catch::Contains("did not commit"));
+  CHECK_THAT(limits_of(script.history), !Catch::Contains("never commits"));
   CHECK_FALSE(baseline_of(script.history).commits_late);
 }
 
@@ -117,7 +76,6 @@ TEST_CASE("a declared service is the service in every run, although the test has
   const auto with_names = [](const std::string& random) {
     Script script;
     script.history = with_pulsar(billing());
-    script.history.processes[kService].declared_main = kService;
     script.request(kTest, "SUBSCRIBE", "orders").pulsar = true;
     for (ClientRequest& request : script.history.requests) {
       request.group = "billing";
@@ -129,20 +87,6 @@ TEST_CASE("a declared service is the service in every run, although the test has
   const History later = with_names("b");
   for (const ClientRequest& request : later.requests)
     CHECK(roles.resembles_service(later, request, request.topics.front()) == (request.pid == kService));
-}
-
-TEST_CASE("a declared service has failed when its latest start has exited") {
-  const std::string first = R"({"event":"started","pid":5,"declared":true})"
-                            "\n"
-                            R"({"event":"exited","pid":5})"
-                            "\n";
-  History down;
-  traffic::add_processes(first, down);
-  CHECK(down.service_has_failed);
-  History up;
-  traffic::add_processes(first + R"({"event":"started","pid":6,"declared":true})", up);
-  CHECK_FALSE(up.service_has_failed);
-  CHECK(up.service_starts == 2);
 }
 
 }  // namespace

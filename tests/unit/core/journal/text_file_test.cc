@@ -46,7 +46,6 @@ TEST_CASE("byte order marks, UTF-16 and every kind of line end give the same lin
   CHECK(lines_of("\xEF\xBB\xBF"s + "a größe\r\n\r\xEF\xBB\xBF€ 😀") == expected);
   const bool big_endian = GENERATE(false, true);
   CHECK(lines_of(utf16(u"\uFEFFa größe\r\n\r\n€ 😀\r\n", big_endian)) == expected);
-  CHECK(lines_of(utf16(u"a größe\n\n€ 😀", big_endian)) == expected);
   CHECK(lines_of("").empty());
 }
 
@@ -57,10 +56,11 @@ TEST_CASE("characters and line ends may lie across the pieces in which a file is
   }
 }
 
-TEST_CASE("files of other kinds are named") {
-  CHECK_THAT(lines_of("\xFF\xFE\0\0{\0\0\0"s).back(), Contains("UTF-32"));
-  CHECK_THAT(lines_of("\x1F\x8B\x08\0"s).back(), Contains("compressed"));
-  CHECK_THAT(lines_of("WTJOURN1\0\0"s).back(), Contains("a recording"));
+TEST_CASE("files of other kinds are refused") {
+  for (const std::string& bytes : {"\xFF\xFE\0\0{\0\0\0"s, "\x1F\x8B\x08\0"s, "WTJOURN1\0\0"s,
+                                   utf16(u"a\n", false), utf16(u"a\n", true)})
+    CHECK_THAT(lines_of(bytes).back(), Contains("it is not UTF-8 text"));
+  CHECK_THAT(lines_of(utf16(u"\uFEFFa😀", false).substr(0, 6)).back(), Contains("not valid UTF-16"));
   CHECK_THAT(lines_of(utf16(u"\uFEFFab", false) + "c").back(), Contains("not valid UTF-16"));
   CHECK_THAT(lines_of("\xFF\xFE{\0\x00\xDC"s).back(), Contains("not valid UTF-16"));
 }
@@ -96,7 +96,7 @@ TEST_CASE("a whole file is rejected by its size or its first bytes") {
   };
   CHECK(result_of("\xEF\xBB\xBFstep\r\n", 9) == "step\r\n");
   CHECK(result_of("# a\rstep\r", 9) == "# a\nstep\n");
-  CHECK(result_of("step", 100'000'000) == "it is not a text file");
+  CHECK_THAT(result_of("step", 100'000'000), Contains("it is not UTF-8 text"));
   CHECK(result_of(std::string(100'000, '#'), kMostTextFile_bytes + 1) == "it is larger than 256 MiB");
   CHECK(message_of(read_text_file(WT_BUILD_DIR).status()) == "it is a directory");
   CHECK(read_text_file(path).status().code() == StatusCode::kNotFound);

@@ -487,7 +487,7 @@ TEST_CASE("a huge file is rejected by its size, and a stream when it reaches the
   tls.certificate_file = tls.key_file = path;
   CHECK_THAT(std::string(message_of(TlsContext::create(tls).status())), Contains("16 MiB"));
   std::filesystem::remove(path);
-  std::istringstream endless(std::string(4 << 20, '\0'));
+  std::istringstream endless(std::string(4 << 20, 'x'));
   TextReader reader(endless, 2 << 20);
   std::string line;
   REQUIRE(reader.next_line(line));

@@ -9,7 +9,6 @@
 #include "harness/host/system/scratch.h"
 #include "harness/host/system/this_process.h"
 #include "tests/catch.h"
-#include "wavetank/explore.h"
 #include "wavetank/process.h"
 #include "wavetank/scenario.h"
 
@@ -58,7 +57,7 @@ TEST_CASE("a child gets its arguments unchanged") {
 
 TEST_CASE("dates are read and written in UTC") {
   CHECK(parse_date("2028-02-29T01:02:03Z").value() == 1'835'398'923 * wt::kSecond_ns);
-  CHECK(date_text(parse_date("2168-5-1").value()) == "2168-05-01T00:00:00Z");
+  CHECK(date_text(parse_date("2168-05-01").value()) == "2168-05-01T00:00:00Z");
   for (const char* wrong :
        {"", "2027-02-29", "2027-13-01", "2027-01-01T24:00:00Z", "2027-01-01T00:00:00", "2027-1-1x"})
     CHECK_FALSE(parse_date(wrong).ok());
@@ -69,17 +68,14 @@ TEST_CASE("what needs Linux is refused by name") {
   wavetank::Cluster cluster;
   CHECK_THAT(cluster.execute(R"({"do":"add_rule","point":"kafka.request.received","action":"kill_client"})"),
              Contains("kills or pauses a client needs Linux"));
-  CHECK_THROWS_WITH(wavetank::explore([](wavetank::Cluster&) { return true; }),
-                    Contains("wavetank::explore needs Linux"));
   wavetank::sim::Campaign campaign;
   campaign.explain = false;
   const auto starts = [](wavetank::sim::Run& run) {
     const wavetank::sim::Process shop(run, "shop", {"true"});
   };
   CHECK_THAT(campaign.run(starts).report(), Contains("sim::Process needs Linux"));
-  for (const std::string command : {"explore", "test", "clock"})
+  for (const std::string command : {"explore", "test"})
     CHECK_THAT(printed_by_program({command, "--", "true"}), Contains("'" + command + "' needs Linux"));
-  CHECK_THAT(printed_by_program({"serve", "--skip-idle", "--", "true"}), Contains("--skip-idle needs Linux"));
 }
 #endif
 

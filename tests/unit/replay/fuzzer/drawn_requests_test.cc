@@ -34,8 +34,7 @@ constexpr auto kLeftOut = std::to_array<LeftOut>({
      "GetTelemetrySubscriptions PushTelemetry StreamsGroupTopologyDescriptionUpdate CONSUMER_STATS"},
     {"A simulated Pulsar client has one topic and no pattern.",
      "GET_TOPICS_OF_NAMESPACE WATCH_TOPIC_LIST WATCH_TOPIC_LIST_CLOSE"},
-    {"This greeting is optional, and sending it would move the passes of released campaigns.",
-     "TC_CLIENT_CONNECT_REQUEST"},
+    {"This greeting is optional and changes no state of the coordinator.", "TC_CLIENT_CONNECT_REQUEST"},
     {"Only the broker sends them.",
      "PING CONNECTED SEND_RECEIPT SEND_ERROR MESSAGE SUCCESS ERROR PRODUCER_SUCCESS REACHED_END_OF_TOPIC "
      "ACTIVE_CONSUMER_CHANGE WATCH_TOPIC_LIST_SUCCESS WATCH_TOPIC_UPDATE"},
