@@ -38,8 +38,8 @@ endif()
 # The sources of tests/unit that this system leaves out.
 set(left_out "")
 if(NOT WT_LINUX_FEATURES)
-  list(APPEND left_out frozen/skip/ process/ test_command/ ".*_linux_test"
-       "search/(campaign_oracle|false_passes|library|options|resources)_test")
+  list(APPEND left_out process/ test_command/ ".*_linux_test"
+       "search/(campaign_oracle|false_passes|options|resources)_test")
 endif()
 if(NOT LINUX)
   list(APPEND left_out cli/program_test replay/fuzzer/workers_test)  # They use /proc and seccomp.
@@ -52,7 +52,6 @@ if(TARGET rapidcheck)
   wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf
            $<TARGET_NAME_IF_EXISTS:protobuf_types>)
 else()
-  list(APPEND left_out "frozen/skip/(idle|jumps|peers)_test")
   include(WavetankHints)
   wt_install_hint(hint rapidcheck)
   message(WARNING "The property tests are left out, because RapidCheck is not installed:\n  ${hint}\n")

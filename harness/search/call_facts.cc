@@ -74,6 +74,10 @@ class CallObserver {
 
   oracle::CallFacts facts(const oracle::FaultFacts& faults) const {
     using Calls = oracle::CallFacts::Kind;
+    // A script that ignores the errors of its producer passes although the brokers were gone.
+    if (failed_.empty() && faults.fails_broker &&
+        records_of_test(history_) < records_of_test(baseline_.first()))
+      return {Calls::lost_input};
     if (failed_.empty() && has_work_of(baseline_)) return {};
     if (std::ranges::any_of(test_.calls, [](const Call& call) { return call.name.empty(); }))
       return {Calls::not_http};

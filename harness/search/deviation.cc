@@ -217,7 +217,7 @@ class DeviationFinder {
 
 Deviation deviation_of(const History& history, const Baseline* baseline, const Verdict& verdict) {
   const oracle::Roles roles = baseline == nullptr ? oracle::infer_roles(history) : baseline->roles;
-  // In real time, two runs differ in too much.
+  // A history without events, such as that of a recording, has no steps to compare.
   const bool compares = baseline != nullptr && history.events;
   Deviation deviation{timeline_of_run(history, roles),
                       compares ? timeline_of_run(baseline->first(), roles) : RunTimeline()};

@@ -199,8 +199,6 @@ class TimelineMaker {
     }
   }
 
-  // Only clients have a name in real time, so the shell of --service takes that of a client which it has
-  // started.
   const History& history_;
   const oracle::Roles& roles_;
   std::map<std::string, Records> by_topic_;

@@ -12,6 +12,9 @@ import sys
 
 # This is the one object that another host replaces.
 OPENSSL_OBJECT = "openssl.cc.o"
+# Beast's parser needs only Asio's buffers.
+HTTP_PARSER_OBJECT = "request_reader.cc.o"
+ASIO_BEYOND_BUFFERS = re.compile(r".*\bboost::asio::(?!\w*buffer|constraint|detail::\w*buffer).*")
 NOT_PORTABLE = {
     "threads": re.compile(
         r"(pthread|thrd|mtx|cnd|sem)_\w+|.*\b(std::(thread|jthread|condition_variable|__future_base)|"
@@ -51,7 +54,8 @@ def violations(objects: list[pathlib.Path], openssl: set[str]) -> list[str]:
             if lacking:
                 found.append(f"{path} needs {lacking}: {name}")
         # Asio has only headers, so an object that uses it defines its symbols.
-        if name := min((name for name in own if "boost::" in name and NOT_PORTABLE["Asio"].match(name)), default=""):
+        asio = ASIO_BEYOND_BUFFERS if path.name == HTTP_PARSER_OBJECT else NOT_PORTABLE["Asio"]
+        if name := min((name for name in own if "boost::" in name and asio.match(name)), default=""):
             found.append(f"{path} needs Asio: {name}")
     return found
 

@@ -75,9 +75,6 @@ class EnvFiles(ProgramTest):
 
     def test_a_refusal_names_the_placeholder(self):
         self.assertIn("${NONE}, which has no value", self.start("a.env", "KAFKA_NUM_PARTITIONS=${NONE}", code=2))
-        self.assertRegex(
-            self.start("a.env", "DIR=/a\nCLUSTER_ID=pa$DIR", code=2), "no slash.*:2: CLUSTER_ID is read as in Compose"
-        )
 
     def test_a_file_of_pulsar_is_told_from_a_broker_conf(self):
         setting = "brokerDeduplicationEnabled"

@@ -114,6 +114,10 @@ Judgement judge_effects(const Baseline& baseline, const Observation& run, const 
     return as_unexplained(
         whole, baseline,
         "A fault has reached the test, whose calls are not HTTP/1, so their results are unknown.");
+  if (controls.calls.kind == CallFacts::Kind::lost_input)
+    return as_unexplained(whole, baseline,
+                          "The fault has also hit the test's own client, which has written fewer records. "
+                          "Input from --load is safe from faults.");
   Observation effects = run;
   effects.test = {.has_known_calls = true};
   Judgement result = judge_call_cases(baseline, whole, effects, faults, controls, false);

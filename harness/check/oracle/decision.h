@@ -10,7 +10,7 @@ namespace wt::harness::oracle {
 // How the calls of a test inside differ from those of the baseline. A call that succeeded must have all its
 // effects, and one that failed all or none.
 struct CallFacts {
-  enum class Kind : std::uint8_t { as_usual, different, not_http };
+  enum class Kind : std::uint8_t { as_usual, different, not_http, lost_input };
   Kind kind = Kind::as_usual;
   std::vector<std::string> failures{};  // For the report: "POST /orders #1 got no response".
   std::size_t cases = 0;                // Each says which of the failed calls have arrived.

@@ -28,7 +28,7 @@ constexpr std::size_t kMostJobs = 256;
 constexpr const char* kExploreExamples =
     "Examples:\n"
     "  wavetank explore --load orders=orders.txt --service 'python3 billing.py'\n"
-    "  wavetank explore --time 60 --service 'python3 billing.py' -- ./feed.sh\n"
+    "  wavetank explore --time 60 --load orders.jsonl --service 'python3 billing.py'\n"
     "  wavetank explore --service 'npm start' --test ./place_orders.sh\n"
     "  wavetank explore --load orders.jsonl --service ./billing \\\n"
     "      --check 'cat \"$WAVETANK_RUN_DIR/ledger\"' --known accepted.json --junit explore.xml\n"
@@ -368,8 +368,8 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   const std::optional<std::vector<std::string>> more = shell_words(more_options);
   if (!more)
     return wrong_usage(std::string(kExploreOptionsVariable) +
-                       " is no line of words for a shell. Close each quote, and put a $, a bracket or an "
-                       "operator in single quotes.");
+                       " must be one line of words for a shell. Close each quote, and put a line break, a $, "
+                       "a bracket or an operator in single quotes.");
   arguments.insert(arguments.end(), more->begin(), more->end());
   std::reverse(arguments.begin(), arguments.end());
   try {
@@ -412,6 +412,8 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   if (!command.empty()) out.test = out.test.empty() ? command : command + " || exit; " + out.test;
   if (out.settings.has_late_input && out.load.empty())
     return wrong_usage("--late-input needs input from --load.");
+  if (out.settings.has_input_faults && out.load.empty())
+    return wrong_usage("--input-faults needs input from --load.");
   out.settings.tries_other_classes = app.count("--seed") > 0 && out.settings.debugger.empty();
   if (out.is_isolated && (!out.outside_ports.empty() || !out.outside_paths.empty()))
     return wrong_usage("--isolated lets nothing out, so it excludes --outside-port and --outside-path.");

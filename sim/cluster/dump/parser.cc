@@ -26,7 +26,6 @@ Status edited_file() {
   return bad_line("The file is not as the cluster has saved it.");
 }
 
-// Most lines are ASCII, which this finds out eight bytes at a time.
 StatusOr<std::string> loadable_topic(std::string_view given) {
   std::string topic = controller::kafka_topic_name(given);
   if (!controller::is_internal_topic(topic)) return topic;

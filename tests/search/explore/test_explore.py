@@ -80,8 +80,8 @@ class Explore(unittest.TestCase):
 
     def test_explains_command_lines_that_it_refuses(self):
         self.assertIn("--service", self.explore("--", "pytest", code=2).stderr)
-        self.assertIn("--load", self.explore("--service", "true", "--late-input", code=2).stderr)
-        self.assertIn("--test", self.explore("--service", "true", "--test", "true", "--", "true", code=2).stderr)
+        for option in ("--late-input", "--input-faults"):
+            self.assertIn("needs input from --load", self.explore("--service", "true", option, code=2).stderr)
         self.assertIn("no such file", self.explore("--merge", "absent.json", code=4).stderr)
 
     def test_names_a_misspelt_option_before_its_consequences(self):

@@ -32,6 +32,14 @@ class Inside(unittest.TestCase):
     def test_a_test_that_gives_up_at_its_first_call_leaves_the_topic_empty(self):
         self.assertEqual(self.verdicts("plain", "give-up", BEFORE.replace("#2", "#1")), ["passed"])
 
+    def test_input_that_an_outage_has_kept_from_the_topic_is_not_expected(self):
+        send = python("-c", "import os, rdkafka, sys; rdkafka.Producer('input').send(b'k', sys.argv[1].encode()); "
+                            "os._exit(0)")
+        report = self.explore("--topic", "output", "--service", python("-m", "effects.scribe", "plain"),
+                              "--test", f"for word in al bo cy; do timeout 5 {send} $word; sleep 9; done",
+                              "--only", "outage: unreachable cluster at Produce output by rdkafka #1", code=11)
+        self.assertIn("has also hit the test's own client", report)
+
     def test_calls_are_judged_on_the_replicated_log_too(self):
         words = ["--log-kind", "replicated"]
         self.assertEqual(self.verdicts("plain", "go-on", BEFORE, AFTER, words=words), ["passed"] * 2)

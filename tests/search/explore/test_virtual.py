@@ -37,12 +37,13 @@ class Virtual(unittest.TestCase):
 
     def test_a_finding_is_shrunk_and_repeats_exactly(self):
         service = ["--service", python("-m", "effects.meter", "buggy"), "--check", test_effects.Sqlite.check,
-                   "--repeats", "1"]
-        report = self.explore(*service, "--only", "lose response to JoinGroup by rdkafka #1 + kill before OffsetCommit "
-                              "input by rdkafka #1", "--", *FEED, code=5)
+                   "--repeats", "1", "--load", "input=numbers"]
+        (self.folder / "numbers").write_text("1\n2\n3\n")
+        report = self.explore(*service, "--only", "lose response to Metadata by rdkafka #1 + kill before OffsetCommit "
+                              "input by rdkafka #1", code=5)
         repeat = shlex.split(re.search("Repeat: +(.*)", report)[1])
         self.assertEqual(repeat[1], "kill before OffsetCommit input by rdkafka #1")
-        again = self.explore(*service, *repeat, "--", *FEED, code=5)
+        again = self.explore(*service, *repeat, code=5)
         self.assertEqual(*(text[text.index("CHECK-DIFFERS"):text.index("Repeat:")] for text in (report, again)))
         subprocess.run([PROGRAM, "replay", "found/check-differs.wtj"], cwd=self.folder, check=True, capture_output=True)
 

@@ -70,7 +70,8 @@ add_probe(process_probe_thread native/probe.c -fsanitize=thread)
 
 set(slow "interop;registry;runtimes")
 foreach(name library seccomp)
-  wt_catch_test(process.${name} "process;merge" 900 process_tests ~[billing]~[gdb]~[postgres]~[npm]~[openssl]~[trace]~[twice]~[twins])
+  wt_catch_test(process.${name} "process;merge" 900 process_tests
+                ~[billing]~[gdb]~[postgres]~[npm]~[openssl]~[trace]~[twice]~[twins]~[seeds]~[corrected])
 endforeach()
 set_tests_properties(process.seccomp PROPERTIES ENVIRONMENT WT_TRAP=seccomp)
 wt_catch_test(process.sample "interop;registry;searches" 3600 process_tests [billing])

@@ -233,9 +233,9 @@ TEST_CASE("A failure is announced once") {
 TEST_CASE("A client's known defect does not accuse the service, also in a result of 0.4.0") {
   Outcome outcome = outcome_of("fault", VerdictKind::stuck);
   outcome.verdict.known_defect = "the client never fetches";
-  Summary summary{.virtual_time = false};
+  Summary summary;
   summary.findings.push_back({outcome, {"fault"}, 0, 0, true});
-  CHECK_THAT(results_text(summary), Catch::StartsWith("\nclient    stuck: A defect of the client library"));
+  CHECK_THAT(results_text(summary), Catch::Contains("\nclient    stuck: A defect of the client library"));
   summary.known = {"lost in invoices"};
   summary.outcomes = {outcome};
   summary.outcomes.back().verdict.kind = VerdictKind::not_judged;

@@ -101,7 +101,7 @@ function chooseView(showsSteps) {
 }
 
 /**
- * `showBrokersAt` takes the time of the fault, which a finding in real time lacks.
+ * `showBrokersAt` takes the time of the fault, which a finding without processes lacks.
  * @param { {verdict: string, sentence: string, fault: string, writes: string[], differences: string[],
  *   run?: FindingStep[], usual?: FindingStep[]} } finding
  * @param {(us?: number) => void} showBrokersAt

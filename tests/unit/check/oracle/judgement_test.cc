@@ -373,12 +373,12 @@ TEST_CASE("a replacement that exits before it works leaves the service stuck, wh
 }
 
 TEST_CASE("accepting a failed test does not make a pass of a run that has shown nothing") {
-  Sink run;
-  run.kill();
-  run.redeliver(kReplacement);
-  CHECK(run.if_passing() == "not-judged");
+  Faulty run;
+  run.history.requests.back().hit = false;
+  run.finish();
+  CHECK(run.if_failing() == "test-fails, missed");
   run.allow("test-fails");
-  CHECK(run.if_failing() == "not-judged");
+  CHECK(run.if_failing() == "missed");
 }
 
 TEST_CASE("a service that cannot be restarted has given up only if it has stopped reading") {
