@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "harness/cli/scenario_arguments.h"
+#include "harness/cli/test_command.h"
 #include "harness/core/runner/command_effects.h"
 #include "harness/host/config/key_sets.h"
 #include "harness/host/config/key_stores.h"

@@ -50,7 +50,8 @@ class CLibrary(unittest.TestCase):
         scratch = tempfile.TemporaryDirectory()
         cls.addClassCleanup(scratch.cleanup)
         cls.prefix = pathlib.Path(scratch.name)
-        output_of(CMAKE, "--install", pathlib.Path(PROGRAM).parents[1], "--prefix", cls.prefix, "--component", "wavetank")
+        output_of(CMAKE, "--install", pathlib.Path(PROGRAM).parents[1], "--prefix", cls.prefix,
+                  "--component", "wavetank")
         cls.lib = next(cls.prefix.rglob("libwavetank.so")).parent
 
     def test_a_foreign_function_interface_loads_it(self):
@@ -58,7 +59,8 @@ class CLibrary(unittest.TestCase):
         self.assertEqual(output_of(sys.executable, "-c", script, self.lib / "libwavetank-c.so.1"), "-1\n")
 
     def test_a_c_program_needs_only_the_soname_that_stays(self):
-        flags = output_of("pkg-config", "--cflags", "--libs", "wavetank-c", PKG_CONFIG_LIBDIR=str(self.lib / "pkgconfig"))
+        flags = output_of("pkg-config", "--cflags", "--libs", "wavetank-c",
+                          PKG_CONFIG_LIBDIR=str(self.lib / "pkgconfig"))
         program = self.prefix / "program"
         output_of(C_COMPILER, ROOT / "tests/consumer/project/main.c", *shlex.split(flags), "-o", program)
         self.assertEqual(re.findall(r"NEEDED.*\[(.*wavetank.*)\]", output_of("readelf", "-d", program)),

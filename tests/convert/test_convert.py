@@ -441,7 +441,7 @@ class Services(Conversions):
         self.wavetank("explore", "--topic", "signups", "--topic", "greetings", "--repeats", "0", "--only",
                       "kill before Produce greetings by rdkafka #2", "--load", "signups.jsonl",
                       "--service", f"{sys.executable} -B {TESTS}/search/explore/greeter.py buggy", code=5)
-        self.assert_in_order(self.convert("found/lost.wtj", "--shrink", "lost"), "of signups is consumed", 'key: "bo"',
+        self.assert_in_order(self.convert("found/lost.wtj", "--shrink", "lost"), "of signups is consumed", "load {",
                              "poll {", "commit {", "remove_client", 'topic: "greetings" } expect { record: [] }')
 
     def test_shrinks_the_findings_of_the_python_services(self):

@@ -27,7 +27,7 @@ PRELUDES = {"python": "python3 -m venv .venv; . .venv/bin/activate\n"}
 FEW_FAULTS = {
     "tutorial": ["kill after OffsetCommit orders by bridge #1"],
     "python": ["kill before OffsetCommit payments by ledger #1",
-               "ledger.py: lost connection after COMMIT to port 5432 #1"],
+               "ledger.py: lost connection after COMMIT of INSERT ledger #1"],
     "java-spring": ["kill before OffsetCommit payments by ledger-0 #1"],
 }
 

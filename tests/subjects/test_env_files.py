@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import resource
 from unittest import main, mock
 

@@ -33,8 +33,6 @@ if os.environ.get("HABIT") == "disguise":
     with open("/proc/self/stat", encoding="ascii") as stat:
         start, end = map(int, stat.read().rsplit(")", 1)[1].split()[45:47])
     ctypes.memmove(start, b"ready".ljust(end - start, b"\0"), end - start)
-if os.environ.get("HABIT") == "lock":
-    os.mkdir(os.path.join(os.environ["WAVETANK_RUN_DIR"], "lock"))
 signups = Consumer("greeter", "signups")
 greetings = Producer("greetings")
 while True:

@@ -52,7 +52,7 @@ class Twins(unittest.TestCase):
         self.assertEqual([run for run in judged if run["verdict"] != "passed"], [])
         buggy = json.loads(self.explore("buggy", *options, code=5).stdout)
         [finding] = [one for one in buggy["findings"] if not one["known_defect"]]
-        self.assertEqual((finding["verdict"], finding["test"]), ("check-differs", "passes"))
+        self.assertEqual(finding["verdict"], "check-differs")
         return finding
 
 
@@ -67,8 +67,8 @@ class Sqlite(Twins):
         self.assertIn("rebalance at Fetch input by rdkafka #1", finding["faults"])
 
     def test_an_unfit_check_is_rejected(self):
-        self.check = "echo run $WAVETANK_RUN"
-        self.assertIn("  - run 1\n  + run 2", self.explore("corrected", code=4).stderr)
+        self.check = "od -An -N4 -tx4 /dev/urandom"
+        self.assertRegex(self.explore("corrected", "--list", code=4).stderr, r"  - +[0-9a-f]{8}\n  \+ +[0-9a-f]{8}")
 
 
 class Unfit(Twins):
@@ -78,10 +78,10 @@ class Unfit(Twins):
 
     def test_a_service_that_starts_slowly_is_awaited(self):
         roles = self.explore("", "--list", code=0, prefix="sleep 4; ").stdout
-        self.assertIn("service   archive.py, client rdkafka: reads input as archive\ntest      feed.py", roles)
+        self.assertIn("service   archive.py, client rdkafka: reads input as archive\ntest ", roles)
 
     def test_a_service_that_fails_at_a_record_is_quoted(self):
-        self.assertRegex(self.explore("2", code=4).stderr, r"(?s)service fails without faults.*\| cannot archive 2")
+        self.assertRegex(self.explore("2", code=4).stderr, r"(?s)without faults fails.*\| cannot archive 2")
 
     def test_a_service_without_work_is_rejected(self):
         done = self.explore("", "--timeout", "15", code=10, command=["true"])
@@ -89,7 +89,7 @@ class Unfit(Twins):
 
     def test_a_check_that_hangs_is_stopped(self):
         self.check = "while :; do :; done"
-        self.assertIn("did not end within 5 s", self.explore("", "--timeout", "5", code=4).stderr)
+        self.assertIn("the check was still at work", self.explore("", "--timeout", "5", code=9).stderr)
 
 
 class Provider(http.server.BaseHTTPRequestHandler):

@@ -155,7 +155,7 @@ class Postgres(Shop):
         self.assertRegex(report, "has gone on after an error: .*more.sql:1: ERROR: .*TABEL")
 
     def test_an_outbox_survives_what_its_twin_that_writes_twice_does_not(self):
-        words = ["--json", "--jobs", "2", *(f"--only=systems.shop: {fault} to port 5432 #1" for fault in (
+        words = ["--json", "--jobs", "2", *(f"--only=systems.shop: {fault} of INSERT orders #1" for fault in (
             "crash after COMMIT", "lost connection after COMMIT", "lost connection before COMMIT")),
             "--only=systems.shop: peer crash before write to port 5432 #8"]
         self.environment.update(PGUSER="shop", PGDATABASE="orders", PGHOST="db.invalid")
@@ -163,19 +163,19 @@ class Postgres(Shop):
                          ["passed"] * 4)
         findings = json.loads(self.shop("twice", *words, code=5))["findings"]
         self.assertEqual({(finding["verdict"], fault) for finding in findings for fault in finding["faults"]},
-                         {("lost", "systems.shop: crash after COMMIT to port 5432 #1"),
-                          ("lost", "systems.shop: lost connection after COMMIT to port 5432 #1")})
+                         {("lost", "systems.shop: crash after COMMIT of INSERT orders #1"),
+                          ("lost", "systems.shop: lost connection after COMMIT of INSERT orders #1")})
 
     def test_a_gap_in_serial_numbers_is_no_finding(self):
         words = ["--prepare", "psql -Xc 'CREATE SEQUENCE numbers'",
-                 "--only=systems.shop: lost connection before COMMIT to port 5432 #1"]
+                 "--only=systems.shop: lost connection before COMMIT of INSERT orders #1"]
         words += ["--prepare", "psql -Xc 'ALTER TABLE orders ADD id serial'",
                   "--check", "psql -XAtc 'SELECT id, item FROM orders'"]
         self.assertIn("numbers from the database's sequences", self.shop("serial", *words, code=0))
         self.assertIn("LOST", self.shop("hopeful", *words, code=5))
 
     def test_rows_that_share_a_serial_number_must_go_on_sharing_it(self):
-        words = ["--only=systems.shop: lost connection before COMMIT to port 5432 #1",
+        words = ["--only=systems.shop: lost connection before COMMIT of INSERT orders #1",
                  "--prepare", "psql -Xc 'ALTER TABLE orders ADD id serial, ADD other serial'", "--check"]
         self.shop("outbox", *words, "psql -XAtc 'SELECT id, id, other, item FROM orders'", code=0)
         guessed_id = "id / 100 * 100 + rank() OVER (ORDER BY id)"

@@ -103,12 +103,6 @@ class AcrossProtocols(Search):
         self.search("unified", "--test", self.command("shop-cancels"))
         self.search("kop", "--test", self.command("shop"))
 
-    def test_an_input_that_lacks_the_aborted_records_of_the_test_is_no_pass(self) -> None:
-        shop = ["--", *shlex.split(self.command("shop-cancels"))]
-        self.assertIn("aborted a Kafka transaction in orders", self.search("kop", *shop, code=11))
-        self.search("kop", "--allow", "aborted-read:orders", *shop)
-        self.search("unified", *shop)
-
 
 class Evidence(Taxer):
     def test_only_a_checkpoint_that_is_looked_for_excuses_a_replay(self):

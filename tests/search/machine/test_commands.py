@@ -74,14 +74,12 @@ class Isolation(Machine):
                      "--", "sh", "-c", f"{caller(self.port)} && {FEED}", code=5)
         self.assertRaises(BlockingIOError, self.server.accept)
 
-    def test_only_a_command_that_the_simulation_cannot_run_lets_the_service_out(self):
+    def test_a_command_never_lets_the_service_out(self):
         self.input = []
         reader = python("-c", "import os, rdkafka; rdkafka.Consumer('test', 'output').receive(); os._exit(0)")
-        controller = f"{FEED}; {reader}; {PROGRAM} dump"
-        self.explore("--isolated", "--service", counter("total"), KILL, "--", "sh", "-c", controller, code=4)
-        for command, needs in (FEED, False), (f"{FEED}; {reader}", False), (controller, True):
-            report = self.explore("--service", counter("total"), KILL, "--", "sh", "-c", command, code=5)
-            self.assertEqual(("not isolated" in report, (self.work / "total").exists()), (needs, needs))
+        for command, code in (FEED, 5), (f"{FEED}; {reader}", 5), (f"{FEED}; {reader}; {PROGRAM} dump", 4):
+            self.explore("--service", counter("total"), KILL, "--", "sh", "-c", command, code=code)
+            self.assertFalse((self.work / "total").exists())
 
     def test_only_a_check_that_needs_the_machine_runs_outside(self):
         service = python(HERE / "counter.py") + ' "$WAVETANK_RUN_DIR/total"'

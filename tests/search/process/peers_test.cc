@@ -116,7 +116,8 @@ TEST_CASE("a service with PostgreSQL has one trace", "[.trace]") {
   for (int campaigns = 0; campaigns < 2; ++campaigns) {
     const sim::Campaign campaign = small_campaign();
     for (int runs = 0; runs < 25; ++runs)
-      require_ok(campaign.run_with(program, {{"shop: lost connection after COMMIT to port 5432", "", 2}}));
+      require_ok(
+          campaign.run_with(program, {{"shop: lost connection after COMMIT of INSERT orders", "", 2}}));
   }
   INFO(*traces.begin() + "\n" + *traces.rbegin());
   CHECK(traces.size() == 1);

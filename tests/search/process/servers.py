@@ -104,8 +104,8 @@ def check_redis():
 def check_mariadb():
     options = '--no-defaults --datadir="$WAVETANK_RUN_DIR/db"'
     options += f" --basedir={os.path.dirname(os.path.dirname(shutil.which('mariadb-install-db')))}"
-    check_store("mariadb", ["tally: lost connection after COMMIT to port 3306 #1",
-                            "tally: crash after COMMIT to port 3306 #1"],
+    check_store("mariadb", ["tally: lost connection after COMMIT of INSERT orders #1",
+                            "tally: crash after COMMIT of INSERT orders #1"],
                 "--peer", f'test -d "$WAVETANK_RUN_DIR/db" || mariadb-install-db {options} '
                 "--auth-root-authentication-method=normal; "
                 f'exec mariadbd {options} --user=root --bind-address=127.0.0.1 --socket="$TMPDIR/socket"',
