@@ -11,6 +11,8 @@ namespace wt::http {
 
 namespace beast = boost::beast::http;
 
+constexpr std::string_view kLastChunk = "0\r\n\r\n";
+
 struct RequestReader::Parser : beast::request_parser<beast::string_body> {};
 
 RequestReader::RequestReader(const Limits& limits) : limits_(limits) {}
@@ -50,6 +52,8 @@ void RequestReader::parse() {
   }
   for (boost::beast::error_code error; !error && !rest.empty() && state_ == State::incomplete;) {
     const bool had_head = parser_->is_header_done();
+    // Beast 1.81 asserts that it gets all five bytes of the last chunk.
+    if (had_head && parser_->chunked() && rest.size() < kLastChunk.size()) break;
     // Beast has no limit for the line of a chunk or for a trailer, so it gets no more than a head may have.
     const std::size_t offered = std::min(rest.size(), limits_.head_bytes);
     const std::size_t taken = parser_->put(boost::asio::const_buffer(rest.data(), offered), error);

@@ -47,6 +47,15 @@ TEST_CASE("chunks make one body; a PUT without a length has none") {
   CHECK(read("PUT /x HTTP/1.1\r\n\r\n").body.empty());
 }
 
+TEST_CASE("a chunked request may arrive byte by byte") {
+  const std::string chunks = GENERATE("", "2\r\nok\r\n");
+  RequestReader reader;
+  for (const char byte : "PUT /x HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks + "0\r\n\r")
+    REQUIRE(reader.feed({&byte, 1}) == State::incomplete);
+  REQUIRE(reader.feed("\n") == State::ready);
+  CHECK(reader.pop().body == (chunks.empty() ? "" : "ok"));
+}
+
 TEST_CASE("who waits to be told to go on is told once") {
   RequestReader reader;
   CHECK(reader.feed("PUT /x HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n") ==
