@@ -349,7 +349,10 @@ void ClientProcesses::start_instance(Supervised& service) {
   const std::lock_guard lock(mutex_);
   if (finished_) return;
   const int pid = start_process(service.launch);
-  if (pid < 0) return;
+  if (pid < 0) {
+    std::fputs("wavetank: a rule asks to restart a client whose command cannot be started\n", stderr);
+    return;
+  }
   children_.insert(pid);
   service.instances.push_back({pid, state_of_process(pid).value_or(ProcessState{}).start_ticks});
 }
