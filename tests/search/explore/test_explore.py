@@ -73,6 +73,14 @@ class Explore(unittest.TestCase):
         self.assertIn("masked    greetings: value.id is an id, value.time is a time\n", report)
         self.assertIn("LOST      greetings lacks {key 'bo'", report)
 
+    def test_a_power_failure_costs_records_only_without_followers(self):
+        for replicas, code in ((1, 5), (3, 0)):
+            done = self.explore("--log-kind", "replicated", "--topic", f"greetings:1:{replicas}", "--repeats", "1",
+                                "--load", "signups.jsonl", "--service", f"{GREETER} corrected",
+                                "--promise", 'topic: "greetings" varies: "value.id"',
+                                "--only", "power failure at Produce greetings by rdkafka #2", code=code)
+            self.assertIn("more replicas prevent this" if code else "1 fault: 1 passed", " ".join(done.stdout.split()))
+
     def test_explains_command_lines_that_it_refuses(self):
         self.assertIn("--service", self.explore("--", "pytest", code=2).stderr)
         for option in ("--late-input", "--input-faults"):
