@@ -32,7 +32,7 @@ struct ServeFlags {
   std::string pulsar_schema_rules = "streamnative";
   std::string token_key;
   std::string anonymous_role;
-  std::uint16_t control_port = 0;
+  std::optional<std::uint16_t> control_port;
   std::uint64_t seed = 1;
   std::string clock = "flow";
   double rate = 1.0;
@@ -182,7 +182,7 @@ Status take_security(const ServeFlags& flags, SessionOptions& session) {
   for (const std::string& user : flags.users) {
     if (Status added = cluster::add_user(security, user); !added.ok()) return added;
   }
-  if (!flags.token_key.empty() && !security.sasl()) {
+  if (!flags.token_key.empty() && !security.sasl() && flags.resume.file.empty()) {
     return make_status(StatusCode::kInvalidArgument,
                        "--token-key needs --security-protocol SASL_PLAINTEXT or SASL_SSL.");
   }
@@ -300,7 +300,7 @@ void add_storage(CLI::App& app, cluster::ClusterOptions& options) {
 
 void add_network(CLI::App& app, ServeFlags& flags) {
   app.option_defaults()->group("Network (a port that is 0 or not given is any free one)");
-  const auto add_port = [&app](const char* name, std::uint16_t& port, const char* help) {
+  const auto add_port = [&app](const char* name, auto& port, const char* help) {
     add_value(app, name, "PORT", port, help)->check(CLI::Range(0, 65'535));
   };
   add_port("--port", flags.port, "Kafka port of the first broker. The other brokers take the next ports");
@@ -422,13 +422,12 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
     if (Status taken = take_ports(first, flag, flags.brokers, *ports); !taken.ok()) return taken;
   }
   out.session.recording.where = RecordingOptions::Where::off;
-  // The warnings under a fixture's failed test come from a replay of the beginning of its run.
+  // A fixture keeps the recording of a failed test.
   if (flags.exit_with_parent && !flags.no_record)
-    out.session.recording = {RecordingOptions::Where::memory, "", std::uint64_t{8} << 20};
+    out.session.recording.where = RecordingOptions::Where::memory;
   if (!flags.record.empty()) {
     out.session.recording.where = RecordingOptions::Where::file;
     out.session.recording.path = flags.record;
-    out.session.recording.limit_bytes = kDefaultJournalLimit_bytes;
   }
   if (Status taken = take_security(flags, out.session); !taken.ok()) return taken;
   if (flags.controller_port)
@@ -463,10 +462,13 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   }
   out.data = flags.data;
   out.resume = flags.resume;
-  out.control_port = flags.control_port;
+  constexpr std::uint16_t kImageControlPort = 8079;
+  out.has_control_port = flags.control_port.has_value();
+  out.control_port = flags.control_port.value_or(flags.image.empty() ? 0 : kImageControlPort);
   out.ready_file = flags.ready_file;
   out.exit_with_parent = flags.exit_with_parent;
   out.follow = flags.follow;
+  if (!flags.resume.file.empty()) return out;  // The recording has the cluster.
   const Status valid = cluster::validate(cluster);
   if (valid.ok()) return out;
   // A note on a config file may explain the refusal, and only a cluster that starts would print it.

@@ -41,6 +41,7 @@ struct ServeArguments {
   DataArguments data;
   ResumeArguments resume;
   std::uint16_t control_port = 0;
+  bool has_control_port = false;  // The user has asked for it.
   std::vector<TopicArgument> topics;
   std::string ready_file;
   bool exit_with_parent = false;

@@ -1,12 +1,16 @@
 // `wavetank convert`
+#include <cerrno>
 #include <cstdio>
+#include <cstring>
 #include <filesystem>
-#include <fstream>
 
 #include "harness/check/traffic/history_reader.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/serve_messages.h"
 #include "harness/core/journal/paths.h"
 #include "harness/core/text/text.h"
+#include "harness/host/system/files.h"
+#include "harness/host/system/output_file.h"
 #include "harness/replay/convert/fallback.h"
 
 namespace wt::harness::cli {
@@ -21,8 +25,8 @@ int fail_conversion(const std::string& file, std::string_view why, int exit_code
   return exit_code;
 }
 
-bool write_conversion(const convert::Conversion& conversion, const std::vector<std::string>& missing,
-                      const std::string& path) {
+Status write_conversion(const convert::Conversion& conversion, const std::vector<std::string>& missing,
+                        const std::string& path) {
   std::string text = scenario::to_text(conversion.scenario);
   for (const std::string& note : conversion.notes) text += "# " + printable(note) + "\n";
   if (!missing.empty())
@@ -32,9 +36,10 @@ bool write_conversion(const convert::Conversion& conversion, const std::vector<s
   for (const std::string& trouble : missing) text += "# " + printable(trouble) + "\n";
   if (!conversion.difference.empty()) text += "# This scenario does not reproduce its recording.\n";
   text = scenario::format_scenario(text).value_or(text);
-  if (path.empty()) return std::fputs(text.c_str(), stdout) >= 0 && std::fflush(stdout) == 0;
-  std::ofstream file(path, std::ios::binary | std::ios::trunc);
-  return static_cast<bool>(file << text << std::flush);
+  if (!path.empty()) return write_output(path, FileKind::scenario, Audience::owner, text);
+  if (write_to_file(kStandardOutput, text)) return ok_status();
+  return make_status(StatusCode::kUnavailable,
+                     std::string("Cannot write standard output: ") + std::strerror(errno) + ".");
 }
 
 void print_conversion_json(const convert::Reproduction& result, bool reproduces, int exit_code) {
@@ -116,8 +121,8 @@ int convert_recording(const ConvertArguments& arguments) {
     exit_code = std::max(exit_code, kExitDifference);
   if (exit_code == 0 && (!conversion.difference.empty() || !missing.empty())) exit_code = kExitDifference;
   conversion.scenario.name = to_path(arguments.out.empty() ? arguments.file : arguments.out).stem().string();
-  if (!write_conversion(conversion, missing, arguments.out))
-    return fail_conversion(arguments.out.empty() ? "standard output" : arguments.out, "it cannot be written");
+  if (const Status written = write_conversion(conversion, missing, arguments.out); !written.ok())
+    return complain(printable(message_of(written)), kExitDamaged);
   for (const std::string& note : conversion.notes) tell_of_conversion("note: " + note);
   for (const std::string& trouble : missing) tell_of_conversion("missing: " + trouble);
   tell_of_conversion("The scenario has " + counted(std::ssize(conversion.scenario.steps), "step") + " and " +

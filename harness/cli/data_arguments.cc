@@ -24,7 +24,8 @@ constexpr auto kFlagsWithResume =
                                      "--listen",    "--clock",       "--rate",        "--record",
                                      "--no-record", "--follow",      "--ready-file",  "--exit-with-parent",
                                      "--tls-cert",  "--tls-key",     "--tls-ca",      "--tls-client-auth",
-                                     "--port",      "--pulsar-port", "--admin-port",  "--registry-port"});
+                                     "--port",      "--pulsar-port", "--admin-port",  "--registry-port",
+                                     "--sasl-user", "--token-key"});
 
 // Also reads the times that the pages print: "0:01.5", "01:02:03" and "2 d 01:02:03".
 std::optional<DurationNs> timeline_time_in(std::string_view text) {
@@ -117,7 +118,7 @@ void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& res
       ->needs(load);
   serve
       .add_option("--data", data.file,
-                  "Load this file at the start, and save to it after changes and at exit. Once it exists, "
+                  "Load this file at the start, and keep each change in it. Once it exists, "
                   "--load is skipped")
       ->option_text("FILE")
       ->check(check_not_empty);

@@ -107,9 +107,7 @@ int dump(const DumpArguments& arguments) {
   if (arguments.out.empty() || arguments.out == "-") {
     last_page = write_dump(kStandardOutput, "standard output", request, execute, progress_of("dumping"));
   } else {
-    const StatusOr<std::unique_ptr<DumpFile>> file = DumpFile::open(arguments.out);
-    if (!file.ok()) return fail_dump(message_of(file.status()), kExitDamaged);
-    last_page = (*file)->write(request, execute, progress_of("dumping"));
+    last_page = dump_to_file(arguments.out, request, execute, progress_of("dumping"));
   }
   print_dump_notes(last_page);
   const std::string message = error_message_in(last_page);

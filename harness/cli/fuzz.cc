@@ -5,16 +5,17 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
-#include <fstream>
 #include <thread>
 
 #include "harness/cli/commands.h"
 #include "harness/cli/fuzz_format.h"
+#include "harness/cli/serve_messages.h"
 #include "harness/core/journal/build_info.h"
 #include "harness/core/journal/paths.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/simulation/check_names.h"
 #include "harness/core/text/text.h"
+#include "harness/host/system/output_file.h"
 #include "harness/host/system/this_process.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/replay/fuzzer/campaign.h"
@@ -148,9 +149,9 @@ std::string place_of(const Failure& failure, const FuzzArguments& arguments, con
 // Where its scenario is; empty when it cannot be written.
 std::string keep(const Failure& failure, const fuzzer::Found& found, const FuzzArguments& arguments) {
   const std::string path = place_of(failure, arguments, ".textproto");
-  std::ofstream file(path, std::ios::binary | std::ios::trunc);
-  file << found.text << std::flush;
-  return file.good() ? path : std::string();
+  const Status written = write_output(path, FileKind::scenario, Audience::everybody, found.text);
+  if (!written.ok()) complain(printable(message_of(written)));
+  return written.ok() ? path : std::string();
 }
 
 // The command that plays this one of `all` runs alone, on any machine. A guided plan goes on from others: it

@@ -8,7 +8,7 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/runner/session_core.h"
 #include "harness/core/text/text.h"
-#include "sim/cluster/dump/restart.h"
+#include "harness/host/system/data_files.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -18,40 +18,42 @@ constexpr std::chrono::seconds kLongestSavePause(30);
 constexpr int kPausePerSaveTime = 4;
 // A change of leader fails a save too, and is not worth a warning.
 constexpr int kFailedSavesToTell = 3;
+// A save of this size is quick, so that every pause of the clients is worth one.
+constexpr std::int64_t kSmallSave_bytes = std::int64_t{8} << 20;
+constexpr std::int64_t kFilePerKeptSize = 4;
 
 }  // namespace
 
-PeriodicSave::PeriodicSave(DumpFile& file, PostToCore post)
-    : file_(file), post_(std::move(post)), next_look_(Clock::now() + kShortestSavePause) {
-  ask_for_revision();
-  saved_ = std::exchange(reply_, nullptr);
-}
+PeriodicSave::PeriodicSave(DataJournal& journal, PostToCore post)
+    : journal_(journal), post_(std::move(post)), next_look_(Clock::now() + kShortestSavePause) {}
 
 PeriodicSave::~PeriodicSave() {
-  if (descriptor_ >= 0) file_.end(descriptor_, false).IgnoreError();
+  if (descriptor_ >= 0) journal_.end_save(descriptor_, false).IgnoreError();
 }
 
 bool PeriodicSave::step() {
-  if (reply_ == nullptr && Clock::now() >= next_look_) {
+  if (reply_ == nullptr && Clock::now() >= next_look_ && journal_.sizes().appended_bytes > 0) {
     begun_ = Clock::now();
-    ask_for_revision();
+    ask_for_size();
   }
   if (reply_ != nullptr && reply_->is_ready.load()) {
     const std::shared_ptr<Reply> reply = std::exchange(reply_, nullptr);
-    if (descriptor_ < 0) {
-      take_revision(reply->revision);
-    } else {
+    if (descriptor_ >= 0) {
       take_page(reply->page);
+    } else if (is_due(reply->kept_bytes)) {
+      begin_save();
+    } else {
+      next_look_ = Clock::now() + kShortestSavePause;
     }
   }
   return reply_ != nullptr;
 }
 
-void PeriodicSave::ask_for_revision() {
+void PeriodicSave::ask_for_size() {
   reply_ = std::make_shared<Reply>();
   post_([reply = reply_](SessionCore& core) {
     if (!core.simulated().kernel().finding())
-      reply->revision = cluster::dump::data_revision(core.simulated().cluster());
+      reply->kept_bytes = cluster::dump::kept_bytes(core.simulated().cluster());
     reply->is_ready.store(true);
   });
 }
@@ -66,26 +68,30 @@ void PeriodicSave::ask_for_page(const std::string& fields) {
   });
 }
 
-void PeriodicSave::take_revision(std::optional<std::uint64_t> revision) {
-  if (!revision) return rest("The data cannot be saved while a partition has no working leader.");
-  if (revision == saved_->revision) return rest("");
-  const StatusOr<int> descriptor = file_.begin();
+// The cost of all saves stays in proportion to what clients have written.
+bool PeriodicSave::is_due(std::int64_t kept_bytes) {
+  const auto [saved_bytes, appended_bytes] = journal_.sizes();
+  const bool is_idle = appended_bytes == std::exchange(last_appended_bytes_, appended_bytes);
+  const bool is_worth_it = saved_bytes < kSmallSave_bytes || appended_bytes > saved_bytes / kFilePerKeptSize;
+  const bool is_bloated = saved_bytes + appended_bytes > kFilePerKeptSize * (kept_bytes + kSmallSave_bytes);
+  return is_worth_it && (is_idle || is_bloated);
+}
+
+void PeriodicSave::begin_save() {
+  const StatusOr<int> descriptor = journal_.begin_save();
   if (!descriptor.ok()) return rest(std::string(message_of(descriptor.status())));
   descriptor_ = *descriptor;
-  saving_revision_ = revision;
   ask_for_page(R"("restart":true)");
 }
 
 void PeriodicSave::take_page(const std::string& response) {
   std::uint64_t written_bytes = 0;
-  const cluster::json::object page = write_page(descriptor_, file_.name(), response, written_bytes);
+  const cluster::json::object page = write_page(descriptor_, journal_.file().name(), response, written_bytes);
   if (page.contains("transfer"))
     return ask_for_page(absl::StrCat(R"("transfer":)", json_access::number_at(page, "transfer")));
-  std::string problem = error_message_in(page);
-  const Status ended = file_.end(std::exchange(descriptor_, -1), problem.empty());
-  if (problem.empty()) problem = message_of(ended);
-  if (problem.empty()) saved_->revision = saving_revision_;
-  rest(problem);
+  const std::string problem = error_message_in(page);
+  const Status ended = journal_.end_save(std::exchange(descriptor_, -1), problem.empty());
+  rest(problem.empty() ? std::string(message_of(ended)) : problem);
 }
 
 void PeriodicSave::rest(const std::string& problem) {
@@ -94,9 +100,11 @@ void PeriodicSave::rest(const std::string& problem) {
                                                  kLongestSavePause);
   if (problem.empty()) {
     if (std::exchange(failures_, 0) >= kFailedSavesToTell)
-      std::fprintf(stderr, "wavetank: note: %s is up to date again.\n", printable(file_.name()).c_str());
+      std::fprintf(stderr, "wavetank: note: %s can be saved again.\n",
+                   printable(journal_.file().name()).c_str());
   } else if (++failures_ == kFailedSavesToTell) {
-    std::fprintf(stderr, "wavetank: warning: %s Saving will be tried again.\n", printable(problem).c_str());
+    std::fprintf(stderr, "wavetank: warning: %s The file has all data, but grows until a save succeeds.\n",
+                 printable(problem).c_str());
   }
 }
 

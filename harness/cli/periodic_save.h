@@ -1,18 +1,14 @@
-// Saves the file of `serve --data` while clients are served: page by page, and only after a change.
+// Replaces the changes in the file of `serve --data` with a new save, page by page while clients are served.
 #pragma once
 
 #include <atomic>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 
-#include "harness/host/system/data_files.h"
-
-namespace wt::harness {
-class SessionCore;
-}
+#include "harness/cli/data_journal.h"
 
 namespace wt::harness::cli {
 
@@ -21,8 +17,7 @@ using PostToCore = std::function<void(std::function<void(SessionCore&)> work)>;
 
 class PeriodicSave {
  public:
-  // The file must have the cluster's present data.
-  PeriodicSave(DumpFile& file, PostToCore post);
+  PeriodicSave(DataJournal& journal, PostToCore post);
   PeriodicSave(const PeriodicSave&) = delete;
   PeriodicSave& operator=(const PeriodicSave&) = delete;
   // It abandons a save that is under way.
@@ -34,23 +29,23 @@ class PeriodicSave {
  private:
   using Clock = std::chrono::steady_clock;
   struct Reply {
-    std::optional<std::uint64_t> revision;
+    std::int64_t kept_bytes = 0;
     std::string page;
     std::atomic<bool> is_ready = false;
   };
 
-  void ask_for_revision();
+  void ask_for_size();
   void ask_for_page(const std::string& fields);
-  void take_revision(std::optional<std::uint64_t> revision);
+  bool is_due(std::int64_t kept_bytes);
+  void begin_save();
   void take_page(const std::string& response);
-  // An empty problem means that the file is up to date.
+  // An empty problem means that the save has succeeded.
   void rest(const std::string& problem);
 
-  DumpFile& file_;
+  DataJournal& journal_;
   PostToCore post_;
   std::shared_ptr<Reply> reply_;  // It is null between two looks.
-  std::shared_ptr<Reply> saved_;  // It has the revision of the file.
-  std::optional<std::uint64_t> saving_revision_;
+  std::int64_t last_appended_bytes_ = 0;
   int descriptor_ = -1;
   Clock::time_point begun_;
   Clock::time_point next_look_;

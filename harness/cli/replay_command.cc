@@ -1,6 +1,5 @@
 // `wavetank replay`, `wavetank inspect` and `wavetank report`
 #include <cstdio>
-#include <fstream>
 
 #include "harness/cli/commands.h"
 #include "harness/core/report/run_report.h"
@@ -8,6 +7,7 @@
 #include "harness/core/text/text.h"
 #include "harness/core/timeline/delivery_lines.h"
 #include "harness/host/system/data_files.h"
+#include "harness/host/system/output_file.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
 
@@ -169,10 +169,9 @@ int report(const ReportArguments& arguments) {
   }
   const StatusOr<RunReport> page = report_run(arguments.file);
   if (!page.ok()) return unreadable(arguments.file, page.status());
-  std::ofstream out(path, std::ios::binary | std::ios::trunc);
-  out << page->text;
-  if (!out.flush()) {
-    std::fprintf(stderr, "wavetank: Cannot write '%s'.\n", path.c_str());
+  if (const Status written = write_output(path, FileKind::other, Audience::owner, page->text);
+      !written.ok()) {
+    std::fprintf(stderr, "wavetank: %s\n", printable(message_of(written)).c_str());
     return 1;
   }
   print(path + ": " + std::to_string(page->events) + " events");

@@ -4,10 +4,10 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 
 #include "harness/cli/commands.h"
+#include "harness/cli/serve_messages.h"
 #include "harness/core/journal/paths.h"
 #include "harness/core/journal/text_file.h"
 #include "harness/core/simulation/check_names.h"
@@ -16,6 +16,7 @@
 #include "harness/embed/http/session_backend.h"
 #include "harness/host/system/child.h"
 #include "harness/host/system/file_names.h"
+#include "harness/host/system/output_file.h"
 #include "harness/host/system/signals.h"
 #include "harness/replay/scenario/play.h"
 #include "harness/replay/scenario/schema.h"
@@ -66,23 +67,6 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
     if (!read_file(path, files)) return {};
   }
   return files;
-}
-
-// The old text stays until the new one is there, whatever happens.
-bool replace_file(const std::string& path, const std::string& text) {
-  std::error_code problem;
-  std::filesystem::path file = to_path(path);
-  if (std::filesystem::is_symlink(file, problem)) file = std::filesystem::canonical(file, problem);
-  if (!std::ofstream(file, std::ios::app)) return false;  // it may not be written
-  const std::filesystem::path next = to_path(file.string() + ".new");
-  std::ofstream out(next, std::ios::binary | std::ios::trunc);
-  out << text;
-  out.close();
-  if (out) std::filesystem::permissions(next, std::filesystem::status(file).permissions(), problem);
-  if (out && !problem) std::filesystem::rename(next, file, problem);
-  if (out && !problem) return true;
-  std::filesystem::remove(next, problem);
-  return false;
 }
 
 // "FILE:12:3: what is wrong there"
@@ -318,9 +302,8 @@ int format(const FormatArguments& arguments) {
                   file.text.find("\r\n") == std::string::npos ? "" : ": its lines end in CRLF");
       if (code == 0) code = kExitMissed;
     } else if (*text != file.text) {
-      if (replace_file(file.path, *text)) continue;
-      std::fprintf(stderr, "wavetank: cannot write '%s'\n", printable(file.path).c_str());
-      code = kExitDamaged;
+      const Status written = write_output(file.path, FileKind::scenario, Audience::everybody, *text);
+      if (!written.ok()) code = complain(printable(message_of(written)), kExitDamaged);
     }
   }
   return code;

@@ -4,8 +4,6 @@
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
-#include <filesystem>
-#include <fstream>
 #include <future>
 #include <memory>
 #include <optional>
@@ -17,10 +15,10 @@
 #include "harness/cli/serve_data.h"
 #include "harness/cli/serve_messages.h"
 #include "harness/cli/serve_resume.h"
-#include "harness/core/journal/paths.h"
 #include "harness/core/text/text.h"
 #include "harness/embed/http/http_server.h"
 #include "harness/embed/http/session_backend.h"
+#include "harness/host/config/security_settings.h"
 #include "harness/host/session/agent.h"
 #include "harness/host/system/child.h"
 #include "harness/host/system/memory.h"
@@ -63,19 +61,6 @@ Status resume_session(Session& session, Resumption resumption) {
   const Status called = session.driver().call(
       [&] { resumed = resume(session.core(), system_wall_clock(), std::move(resumption)); });
   return called.ok() ? resumed : called;
-}
-
-// Whole or not at all, so that whoever waits for the file never reads half of it.
-bool write_ready_file(const std::string& path, const std::string& line) {
-  const std::string scratch = path + ".new";
-  {
-    std::ofstream file(scratch, std::ios::binary | std::ios::trunc);
-    file << line << "\n";
-    if (!file.flush()) return false;
-  }
-  std::error_code error;
-  std::filesystem::rename(to_path(scratch), to_path(path), error);
-  return !error;
 }
 
 // A producer with acks=0 can exit long before the cluster has read its records. The time limit is for a
@@ -206,7 +191,7 @@ int serve(const ServeArguments& arguments) {
   raise_descriptor_limit();
   share_one_heap();
   SessionOptions options = arguments.session;
-  options.spare_descriptors = 64;  // for the control API
+  options.spare_descriptors = std::min(64, descriptor_limit().value_or(256) / 4);  // for the control API
   StatusOr<ServedData> data = ServedData::open(arguments.data);
   if (!data.ok()) return complain(message_of(data.status()), kExitDamaged);
   data->prepare(options);
@@ -231,8 +216,8 @@ int serve(const ServeArguments& arguments) {
   session.driver().admit_clients();
   HttpServerOptions http;
   http.port = arguments.control_port;
-  http.host = arguments.session.listen;
-  const std::string& told = arguments.session.advertise;
+  http.host = control_host(session.options(), arguments.has_control_port);
+  const std::string told = http.host == session.options().listen ? arguments.session.advertise : "";
   http.advertised_host = told.substr(0, told.rfind(':'));
   StatusOr<std::unique_ptr<HttpServer>> control = HttpServer::start(backend, http);
   if (!control.ok()) return complain(message_of(control.status()));
@@ -245,9 +230,8 @@ int serve(const ServeArguments& arguments) {
   if (arguments.follow) follower.look();  // before the first client can come
   if (session.options().cluster.replicated) std::fprintf(stderr, "wavetank: note: %s\n", kPulsarIsClosed);
   const std::string line = ready_line(session, url);
-  if (!arguments.ready_file.empty() && !write_ready_file(arguments.ready_file, line)) {
-    return complain("Cannot write the file '" + arguments.ready_file + "'.");
-  }
+  if (const Status written = write_ready_file(arguments.ready_file, line); !written.ok())
+    return complain(printable(message_of(written)));
   std::optional<Child> child;
   bool is_unread = false;
   if (arguments.command.empty()) {
@@ -265,6 +249,7 @@ int serve(const ServeArguments& arguments) {
   const auto over = [&child, &follower, &arguments, &data, &has_parent_ended, is_unread] {
     save_for_a_while(*data);
     if (arguments.follow) follower.look();
+    if (data->has_failed()) return true;
     // A parent that has ended before this process noted it shows only by not reading the ready line.
     return (has_parent_ended && (is_unread || has_parent_ended())) || (child && child->exit_code());
   };
@@ -279,7 +264,7 @@ int serve(const ServeArguments& arguments) {
       session.driver().set_max_backlog(kLastRead_bytes);
       read_last_input(session.driver(), std::chrono::steady_clock::now() + std::chrono::seconds(5));
     }
-    if (!arguments.data.file.empty()) handle_last_requests(session, *backlog);
+    if (!arguments.data.file.empty() && !data->has_failed()) handle_last_requests(session, *backlog);
     saved = data->save(executor_of(session));
   });
   if (arguments.data.file.empty()) warn_of(backlog->warning(false));

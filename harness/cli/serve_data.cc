@@ -108,12 +108,24 @@ StatusOr<ServedData> ServedData::open(const DataArguments& arguments) {
   ServedData data;
   data.arguments_ = arguments;
   if (arguments.file.empty()) return data;
-  StatusOr<std::unique_ptr<DumpFile>> file = DumpFile::open(arguments.file);
+  StatusOr<std::unique_ptr<OutputFile>> file =
+      OutputFile::open(arguments.file, FileKind::dump, Audience::owner);
+  // Opening has settled an interrupted save, so the file shows its beginning.
+  std::error_code absent;
+  const bool has_contents = std::filesystem::file_size(to_path(arguments.file), absent) > 0 && !absent;
+  if (has_contents && std::ifstream(to_path(arguments.file)) &&
+      kind_of_file(arguments.file) != FileKind::dump) {
+    return make_status(StatusCode::kInvalidArgument,
+                       "--data: '" + arguments.file +
+                           "' is no dump of Wavetank, and a save would replace it. Give it to --load, and "
+                           "give --data a new file.");
+  }
   if (!file.ok()) return file.status();
   if (!(*file)->is_regular())
     return make_status(StatusCode::kInvalidArgument,
                        "--data: '" + arguments.file + "' is not a regular file.");
   data.file_ = *std::move(file);
+  data.journal_ = std::make_unique<DataJournal>(*data.file_);
   data.cluster_line_ = cluster_line_of(arguments.file);
   return data;
 }
@@ -126,11 +138,6 @@ void ServedData::prepare(SessionOptions& options) const {
 
 Status ServedData::restart(const ExecuteCommand& execute) const {
   if (cluster_line_.empty()) return load_into(execute, arguments_.file, {.restart = "data"});
-  if (!json_access::flag_at(cluster_line_, "shut_down")) {
-    std::fprintf(stderr,
-                 "wavetank: note: %s was not saved at exit, so it lacks any change after its last save.\n",
-                 printable(file_->name()).c_str());
-  }
   const json::object whole =
       load_file(arguments_.file, {.restart = "whole"}, execute, progress_of("loading " + arguments_.file));
   if (!whole.contains("error")) return ok_status();
@@ -158,6 +165,7 @@ Status ServedData::fill(const ExecuteCommand& execute, const PostToCore& post,
       file_ == nullptr ? 0 : std::filesystem::file_size(to_path(arguments_.file), absent);
   // The kept file has what the first start has loaded and created, and whatever has become of it since.
   const bool is_restart = kept_bytes > 0 && !absent;
+  if (journal_ != nullptr) post([&journal = *journal_](SessionCore& core) { journal.attach(core); });
   Status status = is_restart ? restart(execute) : ok_status();
   if (status.ok() && is_restart)
     post([topics](SessionCore& core) { warn_of_other_shapes(core.simulated().cluster(), topics); });
@@ -171,15 +179,24 @@ Status ServedData::fill(const ExecuteCommand& execute, const PostToCore& post,
   if (!status.ok() || file_ == nullptr) return status;
   // This shows that saving works, and tells the next start that this run may have issued ids.
   status = write(execute, false);
-  if (status.ok()) periodic_ = std::make_unique<PeriodicSave>(*file_, post);
+  // After a full disk, the second dump goes by another folder.
+  if (!status.ok()) status = write(execute, false);
+  if (status.ok()) periodic_ = std::make_unique<PeriodicSave>(*journal_, post);
   return status;
 }
 
 Status ServedData::save(const ExecuteCommand& execute) {
   if (file_ == nullptr) return ok_status();
   periodic_.reset();
-  // After a full disk, the second dump goes to another folder.
-  return write(execute, true).ok() ? ok_status() : write(execute, true);
+  if (has_failed()) return journal_->status();
+  const Status saved = write(execute, true);
+  // The file has every change, so the next start only takes longer.
+  if (!saved.ok() && !has_failed()) {
+    std::fprintf(stderr,
+                 "wavetank: warning: %s It has all acknowledged data, for --data but not for --load.\n",
+                 printable(message_of(saved)).c_str());
+  }
+  return journal_->status();
 }
 
 Status ServedData::write(const ExecuteCommand& execute, bool shuts_down) {
@@ -192,11 +209,13 @@ Status ServedData::write(const ExecuteCommand& execute, bool shuts_down) {
   json::object request;
   request["restart"] = true;
   request["shut_down"] = shuts_down;
-  const json::object last_page = file_->write(request, execute, never_cancels);
+  const StatusOr<int> descriptor = journal_->begin_save();
+  if (!descriptor.ok()) return descriptor.status();
+  const json::object last_page = write_dump(*descriptor, file_->name(), request, execute, never_cancels);
   if (shuts_down) print_dump_notes(last_page);
   const std::string message = error_message_in(last_page);
-  return message.empty() ? ok_status()
-                         : make_status(StatusCode::kDataLoss, message + " The file is unchanged.");
+  const Status ended = journal_->end_save(*descriptor, message.empty());
+  return message.empty() ? ended : make_status(StatusCode::kDataLoss, message + " The file is unchanged.");
 }
 
 }  // namespace wt::harness::cli

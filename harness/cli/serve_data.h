@@ -17,7 +17,7 @@ void print_dump_notes(const cluster::json::object& last_page);
 
 class ServedData {
  public:
-  // Locks the file of --data until the object is destroyed.
+  // Locks the file of --data until the object is destroyed, which must outlive the cluster.
   static StatusOr<ServedData> open(const DataArguments& arguments);
 
   // Gives the cluster the id of the file, unless the user has chosen one. Clients that have stayed up must
@@ -29,6 +29,8 @@ class ServedData {
               const std::vector<TopicArgument>& topics);
   // Call it a few times a second, and again very soon if it returns true.
   bool save_changes() { return periodic_ != nullptr && periodic_->step(); }
+  // Whether the cluster has stopped because the file cannot be written. save() then returns the cause.
+  bool has_failed() const { return journal_ != nullptr && !journal_->status().ok(); }
   // Writes the file of --data, if there is one. Call it between advances, just before the session stops.
   Status save(const ExecuteCommand& execute);
 
@@ -37,7 +39,8 @@ class ServedData {
   Status write(const ExecuteCommand& execute, bool shuts_down);
 
   DataArguments arguments_;
-  std::unique_ptr<DumpFile> file_;
+  std::unique_ptr<OutputFile> file_;
+  std::unique_ptr<DataJournal> journal_;
   cluster::json::object cluster_line_;  // It is empty unless a cluster has saved the file.
   std::unique_ptr<PeriodicSave> periodic_;
 };

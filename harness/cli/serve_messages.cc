@@ -1,4 +1,5 @@
 #include "harness/cli/serve_messages.h"
+#include "harness/core/secrets/logins.h"
 
 #include <cstdio>
 #include <utility>
@@ -6,6 +7,7 @@
 #include "harness/core/simulation/controller_listeners.h"
 #include "harness/core/text/text.h"
 #include "harness/host/config/client_login.h"
+#include "harness/host/system/output_file.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/formats/token/token.h"
@@ -49,27 +51,33 @@ std::string ready_line(json::object addresses, const CoreOptions& options, const
   out["control"] = control_url;
   out["recording"] = nullptr;
   if (options.recording.where == RecordingOptions::Where::file) out["recording"] = options.recording.path;
-  // The token is for whoever needs one at once. It is the first user's, who may do everything.
-  const auto& users = options.cluster.security.users;
-  const auto key = users.find(std::string(kTokenPrefix));
-  if (key != users.end() && !key->second.starts_with("-----BEGIN")) {
-    const broker::Access access = cluster::access(options.cluster.security);
-    if (!access.users.empty()) out["token"] = make_token(access.users.begin()->first, key->second);
-  }
   if (!tls_client.empty()) out["tls_client"] = tls_client;
   out["seed"] = options.cluster.seed;
   return json::serialize(out);
 }
 
 std::string with_login(const std::string& line, const cluster::SecurityOptions& security) {
-  const std::optional<ClientLogin> login = client_login(security);
-  if (!login || !is_utf8(line)) return line;
+  if (!is_utf8(line)) return line;
   json::object fields = cluster::parse_answer(line);
-  fields["sasl_mechanism"] = login->mechanism;
-  fields["sasl_username"] = login->users.front();
-  fields["sasl_password"] = security.users.at(login->users.front());
+  // The token is for whoever needs one at once. It is the first user's, who may do everything.
+  const auto key = security.users.find(std::string(kTokenPrefix));
+  if (key != security.users.end() && !key->second.starts_with("-----BEGIN") &&
+      !secrets::is_stand_in(key->second)) {
+    const broker::Access access = cluster::access(security);
+    if (!access.users.empty()) fields["token"] = make_token(access.users.begin()->first, key->second);
+  }
+  const std::optional<ClientLogin> login = client_login(security);
+  if (login && !secrets::is_stand_in(security.users.at(login->users.front()))) {
+    fields["sasl_mechanism"] = login->mechanism;
+    fields["sasl_username"] = login->users.front();
+    fields["sasl_password"] = security.users.at(login->users.front());
+  }
   const std::string longer = json::serialize(fields);
   return is_utf8(longer) ? longer : line;
+}
+
+Status write_ready_file(const std::string& path, const std::string& line) {
+  return path.empty() ? ok_status() : write_output(path, FileKind::other, Audience::everybody, line + "\n");
 }
 
 Problems problems_of(SimulatedCluster& simulated) {

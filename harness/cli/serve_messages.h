@@ -23,6 +23,8 @@ std::string ready_line(cluster::json::object addresses, const CoreOptions& optio
                        const std::string& control_url, const std::string& tls_client);
 // A fixture cannot know the users of a JAAS config or a config file, so it gets a login with the ready line.
 std::string with_login(const std::string& line, const cluster::SecurityOptions& security);
+// It does nothing for an empty path.
+Status write_ready_file(const std::string& path, const std::string& line);
 
 struct Problems {
   std::optional<Finding> finding;

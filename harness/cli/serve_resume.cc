@@ -8,6 +8,8 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/replay_session.h"
 #include "harness/core/text/text.h"
+#include "harness/host/config/pulsar_settings.h"
+#include "sim/formats/token/token.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -95,6 +97,15 @@ StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, Sessio
   if (is_of_another_release(head)) {
     if (records_to_file) return refuse("Another version has made it, so the resumed run cannot be recorded.");
     recording.where = RecordingOptions::Where::off;
+  }
+  // The recording has stand-ins, and the user may know the real secrets.
+  for (const auto& [name, secret] : options.cluster.security.users) {
+    if (!recorded->security.users.contains(name))
+      return refuse(name == kTokenPrefix ? "The run had no token key."
+                                         : "The run had no user '" + name + "'.");
+    const StatusOr<std::string> real = name == kTokenPrefix ? read_token_key(secret) : secret;
+    if (!real.ok()) return refuse(message_of(real.status()));
+    recorded->security.users[name] = *real;
   }
   options.cluster = *std::move(recorded);
   options.resumed = head;

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/core/text/text.h"
+#include "harness/host/system/output_file.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
 #include "harness/search/run_folder.h"
@@ -27,7 +28,10 @@ SearchError failure_without_faults(SearchError::Reason reason, const std::string
   std::error_code ignored;
   std::filesystem::create_directories(settings.out, ignored);
   const std::string path = settings.out + "/without-faults.log";
-  return {reason, write_file(path, played.output) ? text + "\nThe whole output is in " + path + "." : text};
+  const Status written = write_output(path, FileKind::other, Audience::owner, played.output);
+  return {reason,
+          text + "\n" +
+              (written.ok() ? "The whole output is in " + path + "." : std::string(message_of(written)))};
 }
 
 }  // namespace

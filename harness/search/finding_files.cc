@@ -8,6 +8,7 @@
 
 #include "harness/core/report/run_report.h"
 #include "harness/core/text/text.h"
+#include "harness/host/system/output_file.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/timeline_views.h"
 #include "sim/kernel/hash.h"
@@ -18,7 +19,10 @@ namespace {
 bool write_into_folder(const std::string& path, const std::string& text) {
   std::error_code ignored;
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
-  return write_file(path, text);
+  const FileKind kind = path.ends_with(".wtj") ? FileKind::recording : FileKind::other;
+  const Status written = write_output(path, kind, Audience::owner, text);
+  if (!written.ok()) std::fprintf(stderr, "wavetank: %s\n", printable(message_of(written)).c_str());
+  return written.ok();
 }
 
 std::string log_path_of(const std::string& fault, const Settings& settings) {

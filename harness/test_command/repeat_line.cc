@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstdlib>
 
+#include "harness/core/secrets/names.h"
 #include "harness/core/text/text.h"
 #include "harness/host/system/linux/process_tree.h"
 #include "harness/test_command/build_tools.h"
@@ -29,7 +30,8 @@ std::vector<std::string> variables_of_ctest() {
 }  // namespace
 
 // CTest and npm choose the folder and the program, so the line cannot count on the user's shell for them.
-RepeatLine::RepeatLine(const TestRun& run) : tail(" -- " + shell_line(lasting_command(run.command))) {
+RepeatLine::RepeatLine(const TestRun& run)
+    : tail(" -- " + shell_line(secrets::in_command_line(lasting_command(run.command)))) {
   std::vector<std::string> words = run.options();
   const bool is_of_npm = std::getenv("npm_lifecycle_event") != nullptr;
   words.insert(words.begin(), is_of_npm ? "wavetank" : program_invocation_name);
@@ -38,7 +40,7 @@ RepeatLine::RepeatLine(const TestRun& run) : tail(" -- " + shell_line(lasting_co
     words.insert(words.begin(), variables.begin(), variables.end());
     words.insert(words.begin(), "env");
   }
-  head = shell_line(words);
+  head = shell_line(secrets::in_command_line(words));
   std::error_code ignored;
   const char* const shell_folder = std::getenv("PWD");
   if (shell_folder == nullptr || std::filesystem::equivalent(shell_folder, ".", ignored)) return;

@@ -41,11 +41,13 @@ WT_IMPORT(set_paused) void set_socket_paused(SocketId socket, bool is_paused);
 WT_IMPORT(open_file) int open_host_file(const char* path, std::size_t path_bytes, bool for_writing, int mode);
 WT_IMPORT(stat_file)
 int stat_host_file(const char* path, std::size_t path_bytes, int descriptor, double* mode_size_device_inode);
-// This locks the file of --data until the module ends, and returns 1, or returns 0 if it is no regular file.
-WT_IMPORT(claim_data_file) int claim_data_file(const char* path, std::size_t path_bytes);
-// This returns the descriptor of a new file, which end_data_file() puts in that one's place or removes.
-WT_IMPORT(begin_data_file) int begin_data_file();
-WT_IMPORT(end_data_file) int end_data_file(int descriptor, bool is_complete);
+// This locks a file until release_output(), and returns its number from 1, or 0 if it is no regular file.
+WT_IMPORT(claim_output) int claim_output(const char* path, std::size_t path_bytes);
+// This returns the descriptor of a new file, which end_output() puts in that one's place or removes.
+WT_IMPORT(begin_output) int begin_output(int output, int mode);
+WT_IMPORT(end_output) int end_output(int output, int descriptor, bool is_complete);
+WT_IMPORT(open_output_end) int open_output_end(int output);
+WT_IMPORT(release_output) void release_output(int output);
 
 WT_IMPORT(verify_signature)
 bool verify_on_host(int scheme, int digest, const char* pem, std::size_t pem_bytes, const char* data,

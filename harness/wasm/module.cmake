@@ -6,9 +6,9 @@ list(FILTER shared EXCLUDE REGEX "/key_(sets|stores|types)[.]cc$")
 file(GLOB traffic CONFIGURE_DEPENDS check/traffic/*.cc)
 list(APPEND shared ${traffic} check/oracle/habits.cc check/oracle/roles.cc check/oracle/sides.cc check/client_warnings.cc)
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_backlog.cc cli/serve_data.cc cli/serve_messages.cc
-            cli/periodic_save.cc cli/serve_resume.cc cli/version.cc host/gateway/principal_rules.cc
+            cli/data_journal.cc cli/periodic_save.cc cli/serve_resume.cc cli/version.cc host/gateway/principal_rules.cc
             host/system/bare_load_note.cc host/system/data_files.cc host/system/environment.cc host/system/files.cc host/system/ip_address.cc
-            host/system/memory_sink.cc)
+            host/system/file_kind.cc host/system/memory_sink.cc host/system/output_file.cc)
 wt_unity_build(wt_shared)
 wt_precompile(wt_shared cluster)
 target_link_libraries(wt_shared PUBLIC wt_session_core)
@@ -18,8 +18,8 @@ add_library(wt_arguments OBJECT cli/arguments.cc cli/data_arguments.cc wasm/refu
 wt_unity_build(wt_arguments)
 wt_precompile(wt_arguments cluster)
 
-add_executable(wavetank wasm/connections.cc wasm/crypto.cc wasm/dump_file.cc wasm/exports.cc wasm/files.cc
-               wasm/server.cc)
+add_executable(wavetank wasm/connections.cc wasm/crypto.cc wasm/exports.cc wasm/files.cc
+               wasm/output_file.cc wasm/server.cc)
 wt_unity_build(wavetank)
 wt_precompile(wavetank cluster)
 target_link_libraries(wavetank PRIVATE wt_arguments wt_shared md)

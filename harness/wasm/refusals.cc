@@ -97,12 +97,18 @@ void take_key_set(cluster::ClusterOptions& options, const std::string& name, con
   if (!url.empty()) options.warnings[name] = without_effect(name, "key set; use --token-key");
 }
 
-void settle_key_stores(SessionOptions& options) {
+UnusableStore settle_key_stores(SessionOptions& options) {
   for (const auto& [name, value] : options.cluster.static_configs) {
-    if (cluster::key_store_config(name).empty()) continue;
-    options.cluster.warnings.try_emplace(name,
-                                         without_effect(name, "key store; use --tls-cert and --tls-ca"));
+    if (cluster::key_store_config(name).empty() || options.cluster.warnings.contains(name)) continue;
+    const TlsOptions& tls = options.tls;
+    const bool is_needed = name.find("ssl.truststore") == std::string::npos
+                               ? tls.certificate_file.empty()
+                               : tls.client_auth != ClientAuth::none && tls.client_ca_file.empty();
+    if (is_needed && !value.empty() && !name.ends_with(".password") && !name.ends_with(".type"))
+      return {name, "the WebAssembly module reads no key store; use --tls-cert and --tls-ca"};
+    options.cluster.warnings[name] = without_effect(name, "key store");
   }
+  return {};
 }
 
 }  // namespace wt::harness

@@ -14,9 +14,9 @@
 #include "harness/core/control/http_rules.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/text/text.h"
-#include "harness/host/config/key_stores.h"
 #include "harness/host/config/listener_ports.h"
 #include "harness/host/config/pulsar_settings.h"
+#include "harness/host/config/security_settings.h"
 #include "harness/host/gateway/socket_settings.h"
 
 namespace wt::harness::wasm {
@@ -89,7 +89,7 @@ StatusOr<std::unique_ptr<Server>> Server::create(cli::ServeArguments arguments, 
   std::optional<cli::Resumption> resumption;
   if (arguments.resume.file.empty()) {
     if (Status settled = settle_pulsar_settings(arguments.session); !settled.ok()) return settled;
-    settle_key_stores(arguments.session);
+    if (Status settled = settle_security(arguments.session); !settled.ok()) return settled;
   } else {
     StatusOr<cli::Resumption> opened = cli::prepare_resumption(arguments.resume, arguments.session);
     if (!opened.ok()) return opened.status();
@@ -106,7 +106,7 @@ Server::Server(cli::ServeArguments prepared, cli::ServedData data, std::optional
     : arguments_(std::move(prepared)),
       data_(std::move(data)),
       resumption_(std::move(resumption)),
-      simulated_(options_.cluster),
+      simulated_(simulated_options(options_)),
       connections_(simulated_.streams(), sockets_.max_backlog_bytes) {}
 
 Status Server::prepare_run() {
@@ -135,7 +135,10 @@ Status Server::open_recording() {
     recorded_ = std::make_shared<MemorySink::Buffer>();
     recorder_ = std::make_unique<Recorder>(std::make_unique<MemorySink>(recorded_), recorder);
   } else if (recording.where == RecordingOptions::Where::file) {
-    // A recording may hold passwords.
+    if (Status allowed = check_replacement(recording.path, FileKind::recording); !allowed.ok())
+      return make_status(StatusCode::kUnavailable,
+                         "cannot record to " + recording.path + ": " + std::string(message_of(allowed)));
+    // A recording holds records.
     const int descriptor = ::open(recording.path.c_str(), O_WRONLY | O_CREAT, 0600);
     if (descriptor < 0 && errno == EBUSY)
       return make_status(StatusCode::kUnavailable,
@@ -159,7 +162,8 @@ void Server::ask_for_sockets(const std::optional<TlsOptions>& tls) {
         {"host", socket.host}, {"port", socket.port}, {"tls", socket.tls}, {"mayMove", socket.may_move}});
   }
   notify("listen", {{"listeners", std::move(listeners)},
-                    {"control", json::object{{"host", options_.listen}, {"port", arguments_.control_port}}},
+                    {"control", json::object{{"host", control_host(options_, arguments_.has_control_port)},
+                                             {"port", arguments_.control_port}}},
                     {"tls", tls ? json::value(describe_tls(*tls)) : json::value()},
                     {"maxConnections", std::max(sockets_.max_connections, options_.cluster.max_connections)},
                     {"exitWithParent", arguments_.exit_with_parent}});
@@ -198,8 +202,7 @@ Status Server::start(const json::object& opened) {
                              executor(), [this](const auto& work) { work(*core_); }, arguments_.topics);
   if (!status.ok()) return status;
   runner_->turn();  // It closes the ports of the brokers that are down.
-  announce();
-  return ok_status();
+  return announce();
 }
 
 StatusOr<ListenerAddress> Server::open_listener(std::size_t index, const ListenerSpec& listener) {
@@ -224,19 +227,22 @@ std::string Server::advertised_host() const {
   return options_.advertise.substr(0, options_.advertise.rfind(':'));
 }
 
-void Server::announce() {
+Status Server::announce() {
   is_ready_ = true;
   look(false);  // With --follow, the timeline has the requests from now on.
   if (options_.cluster.replicated) cli::complain(absl::StrCat("note: ", kPulsarIsClosed));
-  const std::string url =
-      absl::StrCat("http://", options_.advertise.empty() ? options_.listen : advertised_host(), ":",
-                   number_at(opened_, "control_port"));
+  const std::string host = control_host(options_, arguments_.has_control_port);
+  const bool is_advertised = host == options_.listen && !options_.advertise.empty();
+  const std::string url = absl::StrCat("http://", is_advertised ? advertised_host() : host, ":",
+                                       number_at(opened_, "control_port"));
   const std::string line = cli::ready_line(addresses(), options_, url, text_at(opened_, "tls_client"));
+  if (Status written = cli::write_ready_file(arguments_.ready_file, line); !written.ok()) return written;
   notify("ready", {{"line", line},
                    {"privateLine",
                     arguments_.exit_with_parent ? cli::with_login(line, options_.cluster.security) : line},
-                   {"readyFile", arguments_.ready_file},
+                   {"keepsData", !arguments_.data.file.empty()},
                    {"command", to_json(arguments_.command)}});
+  return ok_status();
 }
 
 // --- turns ---
@@ -244,6 +250,7 @@ void Server::announce() {
 DurationNs Server::turn() {
   runner_->turn();
   if (is_ready_ && host_clock.monotonic_ns() >= next_look_wall_ns_) look(false);
+  if (data_.has_failed() && !std::exchange(has_asked_for_stop_, true)) notify("failed", {});
   const bool is_saving = is_ready_ && data_.save_changes();
   const bool is_busy =
       (connections_.has_input() && !simulated_.kernel().finding()) || (is_ready_ && !requests_.empty());
@@ -273,7 +280,7 @@ void Server::handle_last_requests() {
 int Server::stop() {
   if (!is_ready_) return 0;
   const bool saves_data = !arguments_.data.file.empty();
-  if (saves_data) handle_last_requests();
+  if (saves_data && !data_.has_failed()) handle_last_requests();
   if (const std::string warning = backlog_.warning(saves_data); !warning.empty()) cli::complain(warning);
   const Status saved = data_.save(executor());
   runner_->finish();

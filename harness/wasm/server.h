@@ -51,7 +51,7 @@ class Server final : private Host {
   template <class Result, class Operation>
   Result complete(Operation operation);
   ExecuteCommand executor();
-  void announce();
+  Status announce();
   void handle_last_requests();
   cluster::json::object addresses() const;
   std::string advertised_host() const;
@@ -84,6 +84,7 @@ class Server final : private Host {
 
   cluster::json::object opened_;
   bool is_ready_ = false;
+  bool has_asked_for_stop_ = false;
   std::vector<std::pair<RequestId, HttpRequest>> requests_;  // These wait for the next turn.
   // The flag says that the client has gone.
   std::map<RequestId, std::shared_ptr<std::atomic<bool>>> unanswered_;

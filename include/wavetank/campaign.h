@@ -355,8 +355,8 @@ struct WAVETANK_API Campaign {
       true;  // It also prints the coverage of a pass: that of run_with() when the campaign ends.
   // The clock begins here, by default on 1 January 2020, unless `cluster` has a date.
   TimePoint date = TimePoint(std::chrono::seconds(1'577'836'800));
-  // Whatever a Process changes outside its folder is private to its run, and outside_ports is refused.
-  bool isolated = false;
+  // Whatever a Process changes outside its folder is private to its run. It reaches only its outside_ports.
+  bool isolated = true;
   // Throws Error when the program has no run of the number `only`.
   [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
   // The faults to draw lists from: those of the kinds that run() would try, and those of the program's own

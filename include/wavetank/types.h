@@ -93,7 +93,7 @@ struct Recording {
   enum class Where { off, memory, file };
   Where where = Where::memory;
   std::string path{};
-  std::uint64_t limit_bytes = 64ULL * 1024 * 1024;
+  std::uint64_t limit_bytes = 256ULL * 1024 * 1024;
 
   static Recording off() { return {Where::off, {}, 0}; }
   static Recording memory(std::uint64_t limit = 64ULL * 1024 * 1024) { return {Where::memory, {}, limit}; }

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The image's command. It also stands in for the start scripts of Kafka's and Pulsar's images, which a compose file may name.
-serve=(/wavetank serve --listen 0.0.0.0 --control-port 8079)
+serve=(/wavetank serve --listen 0.0.0.0)
 # A client that outlives the container takes equal topic ids for the old topics, and keeps their epochs.
 [[ " $*" == *" --seed"* ]] || serve+=(--seed "$SRANDOM")
 

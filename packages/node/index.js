@@ -235,8 +235,8 @@ class Wavetank {
       this.#worker = new (require('./wasm/host.js').Run)(words, event => {
         if (event.event === 'print') this.#errors += decoder.decode(event.bytes, {stream: true});
         if (event.event !== 'ready') return;
-        if (event.readyFile || event.command.length > 0) {
-          this.#errors += '--ready-file and a command need a process of their own; leave out inProcess.';
+        if (event.command.length > 0) {
+          this.#errors += 'A command needs a process of its own; leave out inProcess.';
           this.#worker.stop();
           return;
         }

@@ -64,6 +64,11 @@ struct Trim {
   const broker::Partition& leader;
 };
 
+// A leader has opened, extended, trimmed or sealed its log. It may have lost the leadership meanwhile.
+struct LogChange {
+  const broker::Partition& leader;
+};
+
 // A follower has cut its log back to where it agrees with its leader's.
 struct Truncation {
   const broker::Partition& replica;

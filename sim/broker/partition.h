@@ -235,6 +235,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
 
   std::int64_t log_start_offset() const noexcept { return log_start_; }
   std::int64_t log_end_offset() const noexcept { return log_end_; }
+  // The derived state has taken the log in up to here. LEO can be ahead for a moment.
+  std::int64_t applied_end_offset() const noexcept { return state_.end_offset(); }
   std::int64_t high_watermark() const noexcept { return high_watermark_; }
   std::int64_t last_stable_offset() const noexcept { return last_stable_; }
   // No transaction of either protocol is open before it. It is the LSO, except with interop=kop.

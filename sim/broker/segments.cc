@@ -23,6 +23,11 @@ std::int64_t jitter_of(std::int64_t base_offset, const SegmentLimits& limits) {
   return static_cast<std::int64_t>(hash % static_cast<std::uint64_t>(range_ms));
 }
 
+// A file keeps its records at any age, so theirs count from the load.
+std::int64_t retained_from_ms(const formats::EntryHeader& entry) {
+  return entry.is_loaded ? std::max(aging_time_ms(entry), entry.append_time_ms) : aging_time_ms(entry);
+}
+
 }  // namespace
 
 bool Segments::is_full(const formats::EntryHeader& entry, std::int64_t size_bytes,
@@ -48,7 +53,7 @@ void Segments::add(const formats::EntryHeader& entry, std::int64_t size_bytes, c
   Segment& last = segments_.back();
   last.end_offset = entry.next_offset();
   last.size_bytes += size_bytes;
-  last.max_timestamp_ms = std::max(last.max_timestamp_ms, aging_time_ms(entry));
+  last.max_timestamp_ms = std::max(last.max_timestamp_ms, retained_from_ms(entry));
   last.written_ms = entry.append_time_ms;
 }
 
@@ -149,7 +154,7 @@ void Segments::refill(const formats::EntryHeader& entry, std::int64_t size_bytes
       [&entry](const Segment& segment) { return segment.end_offset <= entry.base_offset; });
   if (place->size_bytes == 0) place->first_timestamp_ms = aging_time_ms(entry);
   place->size_bytes += size_bytes;
-  place->max_timestamp_ms = std::max(place->max_timestamp_ms, aging_time_ms(entry));
+  place->max_timestamp_ms = std::max(place->max_timestamp_ms, retained_from_ms(entry));
 }
 
 void Segments::replace_before(std::int64_t end, const Segments& cleaned) {

@@ -1,4 +1,4 @@
-// The events of control commands. See sim/kernel/observer.h.
+// The events of control commands and dumps. See sim/kernel/observer.h.
 #pragma once
 
 #include <cstdint>
@@ -20,5 +20,8 @@ struct CommandStart {
 struct OperationEnd {
   std::uint64_t operation = 0;
 };
+
+// A dump for a restart fixes the instant that it shows.
+struct SaveStart {};
 
 }  // namespace wt::events

@@ -25,12 +25,4 @@ std::string_view key_store_config(std::string_view key) {
   return {};
 }
 
-std::map<std::string, std::string> without_key_store_secrets(std::map<std::string, std::string> configs) {
-  for (auto& [key, value] : configs) {
-    if (!key_store_config(key).empty() && !key.ends_with(".location") && !key.ends_with(".type"))
-      value.clear();
-  }
-  return configs;
-}
-
 }  // namespace wt::cluster

@@ -5,7 +5,6 @@
 #include "sim/broker/border.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/json_fields.h"
-#include "sim/cluster/key_store_configs.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/security_json.h"
 #include "sim/cluster/storage_services.h"
@@ -176,7 +175,7 @@ std::string to_json(const ClusterOptions& options) {
   json::object group_configs;
   for (const auto& [name, value] : options.group_configs) group_configs[name] = value;
   out["group_configs"] = std::move(group_configs);
-  out["static_configs"] = texts_to_json(without_key_store_secrets(options.static_configs));
+  out["static_configs"] = texts_to_json(options.static_configs);
   out["warnings"] = texts_to_json(options.warnings);
   add_to_json(options.security, out);
   const std::string_view order = order_name(options.ready.order);

@@ -57,7 +57,7 @@ struct ClusterOptions {
   // Static broker configs of coordinators, such as offsets.topic.num.partitions; their rows have
   // of_coordinators().
   std::map<std::string, std::int64_t> group_configs;
-  // The lines of the brokers' files that no other member holds, without the values of passwords.
+  // The lines of the brokers' files that no other member holds, with stand-ins for secrets.
   std::map<std::string, std::string> static_configs;
   // The warnings with which the cluster starts, by name (sim/kernel/warnings.h).
   std::map<std::string, std::string> warnings;
@@ -81,6 +81,8 @@ struct ClusterOptions {
   std::size_t scan_bytes = 1 << 20;          // One read of a coordinator's load or of a compaction.
   bool start_stopped = false;                // The controller and the brokers start only on command.
   bool activation_barrier = true;  // Only the replay of an earlier release's recording turns it off.
+  // A load means what it did up to 0.9.0. Only the replay of such a release's recording turns it on.
+  bool loads_as_recorded = false;
 
   // A crash is noticed when the broker's session expires, as in reality, instead of at once.
   bool crash_by_session = false;

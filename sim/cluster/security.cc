@@ -182,6 +182,7 @@ kafka::SaslSettings sasl_settings(const SecurityOptions& options, std::string_vi
 }
 
 std::vector<controller::UserScramRecord> scram_users(const SecurityOptions& options, std::uint64_t seed) {
+  if (!options.scram_credentials.empty()) return options.scram_credentials;
   std::vector<controller::UserScramRecord> records;
   RandomStream random(fold64(seed, hash_text("cluster.scram.salt")));
   const std::vector<Mechanism> mechanisms = offered_mechanisms(options);

@@ -41,7 +41,9 @@ struct SecurityOptions {
   std::vector<std::string> mechanisms;       // of listeners without their own; empty: all there are
   std::map<std::string, std::string> users;  // passwords, for every mechanism
   DurationNs max_reauth_ns = 0;              // connections.max.reauth.ms; 0: sessions have no end
-  config::Map configs;                       // what take_security_config() has accepted
+  // Where `users` has stand-ins, these are the SCRAM credentials of the real passwords.
+  std::vector<controller::UserScramRecord> scram_credentials;
+  config::Map configs;  // what take_security_config() has accepted
 
   // Whether any listener uses SASL.
   bool sasl() const;

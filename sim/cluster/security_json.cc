@@ -1,5 +1,7 @@
 #include "sim/cluster/security_json.h"
 
+#include "sim/cluster/dump/user_lines.h"
+
 namespace wt::cluster {
 namespace {
 
@@ -40,6 +42,19 @@ Status take_configs(const json::value& from, SecurityOptions& options) {
   return ok_status();
 }
 
+Status take_credentials(const json::value& from, SecurityOptions& options) {
+  const Status unfit = bad_field("'scram_credentials' must be as a recording has them.");
+  if (!from.is_array()) return unfit;
+  for (const json::value& item : from.get_array()) {
+    const auto line = item.is_object() ? commands::read<dump::ScramUserLine>(item.get_object()) : unfit;
+    const auto request = line.ok() ? dump::scram_request(*line) : std::nullopt;
+    if (!request) return unfit;
+    const controller::AlterUserScram::Upsertion& user = request->upsertions.front();
+    options.scram_credentials.push_back({user.user, user.mechanism, user.credential});
+  }
+  return ok_status();
+}
+
 }  // namespace
 
 void add_to_json(const SecurityOptions& options, json::object& out) {
@@ -51,6 +66,11 @@ void add_to_json(const SecurityOptions& options, json::object& out) {
   json::object users;
   for (const auto& [name, password] : options.users) users[name] = password;
   out["sasl_users"] = std::move(users);
+  json::array credentials;
+  for (const controller::UserScramRecord& user : options.scram_credentials)
+    credentials.push_back(
+        commands::write(dump::scram_user_line({user.user, user.mechanism}, *user.credential)));
+  out["scram_credentials"] = std::move(credentials);
   json::object configs;
   for (const auto& [key, value] : options.configs) configs[key] = value;
   out["security_configs"] = std::move(configs);
@@ -68,6 +88,9 @@ Status take_from_json(const json::object& from, SecurityOptions& options) {
   }
   if (const json::value* mechanisms = from.if_contains("sasl_mechanisms"); mechanisms != nullptr) {
     if (Status taken = take_mechanisms(*mechanisms, options); !taken.ok()) return taken;
+  }
+  if (const json::value* credentials = from.if_contains("scram_credentials"); credentials != nullptr) {
+    if (Status taken = take_credentials(*credentials, options); !taken.ok()) return taken;
   }
   if (const json::value* users = from.if_contains("sasl_users"); users != nullptr)
     return take_users(*users, options);

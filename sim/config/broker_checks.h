@@ -33,4 +33,10 @@ struct Assignors {
 // Reads group.consumer.assignors and its like. Both lists are empty for any other config.
 Assignors assignors_of(std::string_view name, std::string_view value);
 
+// These configs name a Java class that decides who is admitted, or as whom.
+inline constexpr std::string_view kPrincipalBuilderClass = "principal.builder.class";
+inline constexpr std::string_view kSaslServerHandlerClass = "sasl.server.callback.handler.class";
+inline constexpr std::string_view kSslEngineFactoryClass = "ssl.engine.factory.class";
+inline constexpr std::string_view kJwtValidatorClass = "sasl.oauthbearer.jwt.validator.class";
+
 }  // namespace wt::config

@@ -104,6 +104,13 @@ class AclSet {
  public:
   std::size_t size() const noexcept { return size_; }
   bool contains(const Acl& acl) const;
+  // It costs what was changed, and may be true for sets that have become equal again.
+  bool has_changed_since(const AclSet& before) const {
+    bool has_changed = false;
+    decltype(by_resource_)::for_each_difference(before.by_resource_, by_resource_,
+                                                [&has_changed](const auto&...) { has_changed = true; });
+    return has_changed;
+  }
   // These return whether the set has changed.
   bool insert(const Acl& acl);
   bool erase(const Acl& acl);

@@ -30,6 +30,7 @@ WT_EVENT(DuplicateBatch, on_duplicate_batch)
 WT_EVENT(OutOfOrderBatch, on_out_of_order_batch)
 WT_EVENT(Retention, on_retention)
 WT_EVENT(Trim, on_trim)
+WT_EVENT(LogChange, on_log_change)
 WT_EVENT(Truncation, on_truncation)
 WT_EVENT(ReplicaRestart, on_replica_restart)
 WT_EVENT(LogLoss, on_log_loss)
@@ -91,5 +92,6 @@ WT_EVENT(KafkaPoll, on_kafka_poll)
 // cluster
 WT_EVENT(CommandStart, on_command_start)
 WT_EVENT(OperationEnd, on_operation_end)
+WT_EVENT(SaveStart, on_save_start)
 
 #undef WT_EVENT

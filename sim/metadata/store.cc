@@ -104,6 +104,7 @@ StatusOr<WriteResponse> MetadataStore::write(WriteRequest& request) {
     Operation& operation = operations[i];
     const bool writes = operation.kind == OperationKind::put ||
                         (operation.kind == OperationKind::erase && found[i] != nullptr);
+    if (writes && listener_) listener_(operation.key);
     if (writes && request.mark == 0) fold(operation.key, operation.value.text(), operation.kind);
     if (operation.kind == OperationKind::put) {
       if (found[i] == nullptr) {
@@ -179,7 +180,10 @@ StatusOr<EraseRangeResponse> MetadataStore::erase_range(const EraseRangeRequest&
     keys.push_back(place->first);
     ++response.erased;
   }
-  for (const std::string_view key : keys) items_.erase(*items_.find(key));
+  for (const std::string_view key : keys) {
+    if (listener_) listener_(key);
+    items_.erase(*items_.find(key));
+  }
   if (response.erased > 0) {
     ++revision_;
     fold(request.from, request.to, OperationKind::erase);
@@ -232,6 +236,7 @@ std::vector<KeyValue> MetadataStore::items(std::string_view prefix) const {
 
 void MetadataStore::overwrite(const std::string& key, Slice value) {
   call_in(key);
+  if (listener_) listener_(key);
   ++revision_;
   fold(key, value.text(), OperationKind::put);
   Item* item = items_.find(key);
@@ -242,6 +247,7 @@ void MetadataStore::remove(std::string_view key) {
   call_in(key);
   Item* item = items_.find(key);
   if (item == nullptr) return;
+  if (listener_) listener_(key);
   ++revision_;
   fold(key, {}, OperationKind::erase);
   items_.erase(*item);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,6 +55,8 @@ class MetadataStore final : public DurableService {
   void remove(std::string_view key);
   // Folds every change made so far; equal histories have equal digests.
   std::uint64_t digest() const noexcept { return digest_; }
+  // The listener gets each key that is about to change, except those of a family. It must change nothing.
+  void set_listener(std::function<void(std::string_view key)> listener) { listener_ = std::move(listener); }
 
   // --- for a family ---
   // At most one; it must outlive the store's use, and leave with null.
@@ -89,6 +92,7 @@ class MetadataStore final : public DurableService {
   Version revision_ = 0;
   std::uint64_t digest_ = 0;
   KeyFamily* family_ = nullptr;
+  std::function<void(std::string_view)> listener_;
 };
 
 }  // namespace wt::metadata

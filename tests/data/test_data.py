@@ -29,6 +29,10 @@ SAMPLE = HERE / "samples" / "kcat.jsonl"
 TIMEOUT_S = 180
 
 
+def dump_of(*lines):
+    return "".join(f"{line}\n" for line in ('{"type":"wavetank_dump","format_version":2}', *lines, '{"type":"end"}'))
+
+
 def wavetank(*arguments, **more):
     return subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True, timeout=TIMEOUT_S, **more)
 
@@ -121,13 +125,27 @@ class Load(Scratch):
         with serve("--load", self.folder / "dump") as cluster:
             self.assertEqual(cluster.kcat(*group, "-e", "t"), b"2::\xff\x00\xfe:\n")
 
-    def test_old_records_raise_a_warning_unless_they_are_shifted(self):
-        with serve("--load", SAMPLE) as cluster:
-            self.assertIn("Retention can delete loaded records", cluster.said())
+    def test_retention_counts_from_the_load_also_after_a_restart(self):
         (self.folder / "old").write_text('{"type":"record","topic":"t","timestamp_ms":1000,"value":"a"}')
-        with serve("--strict", "--load", self.folder / "old", "--shift-timestamps") as cluster:
-            cluster.call("/v1/advance", {"ms": 600_000})
-            self.assertEqual(cluster.values(), ["a"])
+        arguments = ["--strict", "--load", self.folder / "old", "--data", self.folder / "data"]
+        for days, values in ((6, ["a"]), (0.1, ["a"]), (8, [])):
+            with serve(*arguments) as cluster:
+                cluster.call("/v1/advance", {"ms": int(days * 86_400_000)})
+                self.assertEqual(cluster.values(), values)
+
+    def test_a_key_chooses_its_partition_unless_the_file_declares_format_1(self):
+        lines = [json.dumps({"type": "record", "topic": "t", "key": key, "value": key}) for key in "abcdef"]
+        for text, count in (("\n".join(lines), 3), (dump_of(*lines).replace('version":2', 'version":1'), 1)):
+            (self.folder / "seed").write_text(text)
+            with serve("--topic", "t:3", "--load", self.folder / "seed") as cluster:
+                self.assertEqual(len({one["partition"] for one in cluster.call("/v1/topics/t/records")["records"]}), count)
+
+    def test_the_labelled_fields_of_the_console_consumer_are_read(self):
+        (self.folder / "capture").write_text("CreateTime:1700\tPartition:1\tOffset:4\th:1,i:2\tk\ttea\n"
+                                             "CreateTime:1800\tPartition:1\tOffset:5\tNO_HEADERS\tnull\tjam\n")
+        with serve("--load", f"t={self.folder}/capture", "--key-separator", "\t") as cluster:
+            self.assertEqual(cluster.kcat("-C", "-e", "-t", "t", "-f", "%T %p %o %h %K %s|"),
+                             b"1700 1 4 h=1,i=2 1 tea|1800 1 5  -1 jam|")
 
     def test_a_topic_before_the_file_takes_bare_values(self):
         (self.folder / "values").write_text('[{"id": 7}]')
@@ -135,26 +153,25 @@ class Load(Scratch):
         with serve("--load", "t=values", "--load", "t=named so", cwd=self.folder) as cluster:
             self.assertEqual(cluster.values(), ['{"id":7}', "a"])
 
-    def test_what_kaf_prints_for_null_is_loaded_as_null(self):
+    def test_what_kaf_prints_both_for_null_and_for_an_empty_value_is_refused(self):
         file = self.folder / "kaf.jsonl"
         line = {"partition": 0, "offset": 0, "timestamp": "2025-07-04T12:00:00Z", "headers": [], "key": "",
                 "payload": ""}
-        of_kcat = {"topic": "t", "partition": 0, "offset": 1, "ts": 1, "key": "", "payload": ""}
-        file.write_text(json.dumps({"topic": "t", **line}) + json.dumps(of_kcat))
-        with serve("--load", file, "--set", "log.retention.ms=-1") as cluster:
-            self.assertEqual(cluster.kcat("-C", "-e", "-t", "t", "-f", "%K %S,"), b"-1 -1,0 0,")
-            self.assertIn("are loaded as tombstones", cluster.said())
-        file.write_text(json.dumps(line))
+        file.write_text(json.dumps({"topic": "t", **line}))
+        self.assert_refused(4, "tombstone", "serve", "--load", file, "--", "true")
+        file.write_text(json.dumps({"topic": "t", **line, "payload": "a"}))
+        with serve("--load", file) as cluster:
+            self.assertEqual(cluster.kcat("-C", "-e", "-t", "t", "-f", "%K %S,"), b"-1 1,")
+        file.write_text(json.dumps({**line, "payload": "a"}))
         self.assert_refused(4, "--output json-each-row", "serve", "--load", file)
 
-    def test_bytes_that_rpk_has_replaced_raise_a_warning(self):
+    def test_bytes_that_rpk_has_replaced_are_refused(self):
         file = self.folder / "rpk.json"
-        parts = {"h": {"headers": [{"key": "a", "value": "\ufffd"}]}, "k": {"key": "\ufffd"},
-                 "v": {"value": "a\ufffd"}, "text": {"value": "\u00e9"}}
-        file.write_text("".join(json.dumps({"topic": topic, **part, "timestamp": 1, "partition": 0, "offset": 0})
-                                for topic, part in parts.items()))
-        said = wavetank("serve", "--load", file, "--", "true").stderr
-        self.assertEqual(re.findall(r"'(\w+)' seem damaged", said), ["h", "k", "v"])
+        for part, code in (({"headers": [{"key": "a", "value": "\ufffd"}]}, 4), ({"key": "\ufffd"}, 4),
+                           ({"value": "a\ufffd"}, 4), ({"value": "\u00e9"}, 0)):
+            file.write_text("\n" + json.dumps({"topic": "t", **part, "timestamp": 1, "partition": 0, "offset": 0}))
+            done = wavetank("serve", "--load", file, "--", "true")
+            self.assertEqual((done.returncode, bool(re.search("line 2: .*U[+]FFFD", done.stderr))), (code, code == 4))
 
     def test_an_implied_offset_has_the_limit_of_a_given_one(self):
         file = self.folder / "last.jsonl"
@@ -186,13 +203,12 @@ class Data(Scratch):
             self.assertEqual(cluster.stop(), 0, cluster.said())
         with serve(*arguments) as cluster:
             cluster.write("before the kill")
-            wait_until(lambda: "before the kill" in file.read_text())
+            wait_until(lambda: '"type":"change_' not in file.read_text())
             saved = file.stat().st_mtime_ns
             time.sleep(2.5)
             self.assertEqual(file.stat().st_mtime_ns, saved, "an idle cluster has written its file")
             cluster.stop(signal.SIGKILL)
         with serve(*arguments, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL)) as cluster:
-            self.assertIn("was not saved at exit", cluster.said())
             cluster.write("second")
             self.assertEqual(cluster.stop(signal.SIGHUP), 0)
         with serve(*arguments) as cluster:
@@ -205,28 +221,70 @@ class Data(Scratch):
             resource.setrlimit(resource.RLIMIT_FSIZE, (5000, 5000))
 
         file = self.folder / "data.jsonl"
-        file.write_text(content := '{"type":"record","topic":"t","value":"kept"}')
+        line = '{"type":"record","topic":"t","value":"kept"}'
+        file.write_text(dump_of(line))
         with serve("--data", file, preexec_fn=with_full_disk) as cluster:
-            saved = file.read_text()
-            cluster.write("x" * 10_000)
-            self.assertEqual(cluster.stop(), 4)
-            self.assertIn("The file is unchanged.", cluster.said())
-        self.assertEqual((list(self.folder.iterdir()), file.read_text()), ([file], saved))
-        file.write_text(content * 100)
+            self.assertRaises(OSError, cluster.write, "x" * 10_000)
+            self.assertEqual(cluster.process.wait(TIMEOUT_S), 4)
+            self.assertIn("File too large. The cluster has stopped", cluster.said())
+        with serve("--data", file) as cluster:
+            self.assertEqual(cluster.values(), ["kept"])
+        self.assertEqual(list(self.folder.iterdir()), [file])
+        file.write_text(content := dump_of(*[line] * 100))
         done = wavetank("serve", "--data", file, "--", "echo", "served", preexec_fn=with_full_disk)
-        self.assertEqual((done.returncode, done.stdout, file.read_text()), (4, "", content * 100))
-        file.write_text(content + "\n{")
+        self.assertEqual((done.returncode, done.stdout, file.read_text()), (4, "", content))
+        file.write_text(content := dump_of("{"))
         self.assert_refused(4, "line 2", "serve", "--data", file)
-        self.assertEqual(file.read_text(), content + "\n{")
+        self.assertEqual(file.read_text(), content)
+
+    def test_a_kill_keeps_every_kind_of_acknowledged_change(self):
+        def quotas(cluster, api, version, body):
+            cluster.call("/v1/commands/add_client", {"name": api, "kafka_admin": {}})
+            return json.dumps(cluster.call("/v1/commands/request",
+                                           {"client": api, "api": api, "version": version, "body": body}))
+
+        for kind in ("shared", "replicated"):
+            file = self.folder / kind
+            flags = ("--data", file, "--log-kind", kind, "--clock", "frozen")
+            with serve(*flags, "--topic", "gone") as cluster:
+                cluster.call("/v1/reset", {})
+                cluster.call("/v1/commands/create_topic", {"name": "t", "configs": {"retention.ms": "-1"}})
+                cluster.write("one")
+                quotas(cluster, "AlterClientQuotas", 1, {"entries": [{
+                    "entity": [{"entityType": "user", "entityName": "ann"}],
+                    "ops": [{"key": "producer_byte_rate", "value": 4321}]}]})
+                cluster.write("two")
+                expected = cluster.call("/v1/dump", {})["data"]
+                cluster.stop(signal.SIGKILL)
+            self.assert_refused(4, "--data", "serve", "--load", file)
+            with serve(*flags) as cluster:
+                self.assertEqual(cluster.values(), ["one", "two"])
+                self.assertIn("4321", quotas(cluster, "DescribeClientQuotas", 1, {"components": []}))
+                self.assertEqual(cluster.call("/v1/dump", {})["data"], expected)
+
+    def test_the_file_stays_bounded_and_whole_while_it_is_saved_beside_writers(self):
+        file = self.folder / "data"
+        flags = ("--data", file, "--topic", "t", "--topic", "bulk", "--keep-bytes", 1_000_000)
+        with serve(*flags) as cluster:
+            sizes = [0]
+            while sum(later < earlier for earlier, later in zip(sizes, sizes[1:])) < 2:
+                cluster.call("/v1/topics/bulk/records", {"records": [{"value": "x" * 200_000}]})
+                cluster.write(str(len(sizes)))
+                sizes.append(file.stat().st_size)
+                self.assertLess(sizes[-1], 200 << 20)
+                time.sleep(0.005)
+            cluster.stop(signal.SIGKILL)
+        with serve(*flags) as cluster:
+            self.assertEqual(cluster.kcat("-C", "-e", "-t", "t").split(), [b"%d" % n for n in range(1, len(sizes))])
 
     def test_a_file_that_cannot_be_renamed_onto_is_overwritten_safely(self):
         file, twin = self.folder / "data.jsonl", self.folder / "twin"
         file.touch()
         os.link(file, twin)
-        line = '{"type":"record","topic":"t","value":"kept"}\n'
+        line = dump_of('{"type":"record","topic":"t","value":"kept"}')
         # A crash leaves the first of these while the spare copy is written, and the second while that is moved.
-        for at, torn in ((0, line + "torn"), (100, "torn".ljust(100) + line)):
-            file.write_text(torn.ljust(192) + f"wavetank-contents {at} {len(line)}".ljust(64))
+        for at, torn in ((0, line + "torn"), (120, "torn".ljust(120) + line)):
+            file.write_text(torn.ljust(256) + f"wavetank-contents {at} {len(line)}".ljust(64))
             with serve("--data", file) as cluster:
                 cluster.write("new")
             with serve("--load", twin) as cluster:
@@ -342,8 +400,8 @@ class Data(Scratch):
 
     def test_a_power_failure_spares_loaded_data_and_the_dump_tells_of_the_rest(self):
         file = self.folder / "data.jsonl"
-        file.write_text('{"type":"record","topic":"t","value":"kept"}\n'
-                        '{"type":"committed_offset","group":"g","topic":"t","offset":1}')
+        file.write_text(dump_of('{"type":"record","topic":"t","value":"kept"}',
+                                '{"type":"committed_offset","group":"g","topic":"t","offset":1}'))
         with serve("--data", file, "--log-kind", "replicated", "--clock", "frozen") as cluster:
             cluster.write("unflushed")
             for broker in (1, 2, 3):

@@ -58,6 +58,7 @@ if(Python3_FOUND AND TARGET wavetank)
                 ${CMAKE_CURRENT_SOURCE_DIR}/record_decoding/test_record_decoding.py ${language})
   endforeach()
   add_interop(restarts "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 3)
+  add_interop(kills "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/kills/test_kills.py 200)
   add_interop(restarts_50 "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 50 java)
   add_interop(real_bugs "interop;registry" ${PROJECT_SOURCE_DIR}/examples/real-bugs/run.py
               --build ${PROJECT_BINARY_DIR})
@@ -77,7 +78,7 @@ if(Python3_FOUND AND TARGET wavetank)
   label_interop(clients librdkafka_codes confluent_kafka kafka_python aiokafka java_4_4_0 kafkajs sarama truncation
                 pulsar_go pulsar_java pulsar_flex pulsar_schemas_python pulsar_schemas_go pulsar_schemas_java
                 pulsar_transactions_java pulsar_transactions_go schema_registry record_decoding_python
-                record_decoding_java restarts four_clients interoperability)
+                record_decoding_java restarts kills four_clients interoperability)
   label_interop(more-clients rust_rdkafka pulsar_rust confluent_kafka_go java_2_1_1 java_3_4_1 pulsar_java_2_8
                 pulsar_java_3_0 platformatic_kafka kafka_go kafka_tools kafka_group_tools kafka_transaction_tools
                 pulsar_tools kafka_streams restarts_50)

@@ -78,13 +78,13 @@ class Exports(ProgramTest):
         for event in ({"type": "PHASE", "phase": {}}, {"type": "MESSAGE", "message": kafka_ui_api(CLEAN[0])}):
             for argument in ("t=file", "file"):
                 self.assertIn("event stream of Kafka UI", self.refusal(f"data:{json.dumps(event)}\n\n", argument))
-        self.assertEqual(1, len(self.loaded('data:{"type":"MESSAGE","message":"hello"}')))
+        self.assertNotIn("event stream", self.refusal('data:{"type":"MESSAGE","message":"hello"}'))
 
     def test_records_of_an_unknown_tool_are_not_recommended_as_values(self):
         record = {"Offset": 1, "Key": "a", "Message": "b"}
         self.assertNotIn("TOPIC=FILE", self.refusal(record, "file"))
-        self.loaded(record)
-        self.assertIn("looks like a whole record", self.log())
+        self.assertIn("looks like a whole record", self.refusal(record))
+        self.assertEqual(json.dumps(record), self.loaded([json.dumps(record)])[0]["value"])
 
     def test_the_output_of_pulsar_client_is_named(self):
         message = "key:[null], properties:[], content:tea\n"
@@ -93,8 +93,7 @@ class Exports(ProgramTest):
 
     def test_a_csv_is_named(self):
         for text in ("key,value\nann,tea\n", '"Customer";"Total"\r\nann;7\r\n', '1,tea\n2,"two\nlines"\n'):
-            self.loaded(text)
-            self.assertRegex(self.log(), "warning.*CSV")
+            self.assertRegex(self.refusal(text), r"line \d: .*CSV")
 
     def test_bare_values_show_their_count_and_the_first(self):
         for lines in (["[INFO] started", "[WARN] slow"], ["ann,7", 'bo,"8"'], ["hello, ann", "bye, bo"], ["{}", "{}"]):

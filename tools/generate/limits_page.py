@@ -42,8 +42,8 @@ LIMITS = {
     ],
     "Files": [
         ("A file for `--config`", "harness/host/config/config_file.cc", "kMaxFile_bytes", "It is rejected."),
-        ("A key store", "harness/host/config/key_stores.cc", "kMostStore_bytes", "A warning says that it is not read."),
-        ("Keys of a JWKS file", "harness/host/config/key_sets.cc", "kMostSetKeys", "The file is not used."),
+        ("A key store", "harness/host/config/key_stores.cc", "kMostStore_bytes", "The cluster does not start."),
+        ("Keys of a JWKS file", "harness/host/config/key_sets.cc", "kMostSetKeys", "The cluster does not start."),
         ("A key of Pulsar's token provider", "harness/host/config/pulsar_settings.cc", "kMostKey_bytes",
          "It is rejected."),
         ("A scenario, or a file for `--merge`", "harness/core/journal/text_file.h", "kMostTextFile_bytes",

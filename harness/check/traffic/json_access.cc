@@ -29,14 +29,12 @@ std::string read_file(const std::string& path) {
 }
 
 bool write_file(const std::string& path, const std::string& text) {
-  // Renaming would replace a device or a link, such as /dev/stdout, with a regular file.
-  std::error_code error;
-  const bool exists = std::filesystem::exists(std::filesystem::symlink_status(to_path(path), error));
-  const std::string scratch = exists ? path : path + ".new";
+  const std::string scratch = path + ".new";
   std::ofstream file(to_path(scratch), std::ios::binary | std::ios::trunc);
   file << text;
   file.close();
-  if (!file.good() || exists) return file.good();
+  if (!file.good()) return false;
+  std::error_code error;
   std::filesystem::rename(to_path(scratch), to_path(path), error);
   return !error;
 }

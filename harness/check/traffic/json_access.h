@@ -25,7 +25,7 @@ json::value parse_or_null(const std::string& text);
 
 // A file that cannot be read counts as empty.
 std::string read_file(const std::string& path);
-// A reader sees the whole text or no file at all.
+// A reader sees the whole text or no file at all. It is for a search's own folder, not for the user's files.
 bool write_file(const std::string& path, const std::string& text);
 
 }  // namespace wt::harness::traffic

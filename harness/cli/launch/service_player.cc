@@ -82,12 +82,7 @@ search::Played ServicePlayer::play(const search::Script& script) {
     player_.emplace(
         setup_.campaign, [this](ws::Run& run) { serve(run); }, *shared_, settings_);
   }
-  // The first run is played again if its input must come later, because the services have then done no work.
-  const bool is_first = ++plays_ == 1 || (plays_ == 2 && !script.late_topics.empty());
-  const bool may_check_outside = !setup_.is_isolated && !setup_.check.empty() && !setup_.postgres &&
-                                 setup_.peers.empty() && setup_.test.empty();
-  search::Played played =
-      is_first && may_check_outside ? play_and_place_check(script) : player_->play(script);
+  search::Played played = player_->play(script);
   if (played.remarks.has_missed_checkpoint && played.remarks.cut == process::Cut::none) {
     search::Script whole = script;
     whole.fault_times_ns.clear();
@@ -96,48 +91,6 @@ search::Played ServicePlayer::play(const search::Script& script) {
   for (const std::string& warning : played.remarks.warnings)
     process::SharedLines(sandbox_.warnings()).add(warning);
   return played;
-}
-
-// Only inside is the check isolated, and sees the run's files. One that needs the machine stays outside.
-search::Played ServicePlayer::play_and_place_check(search::Script script) {
-  check_place_ = CheckPlace::open;
-  reason_for_outside_.clear();
-  search::Played played = player_->play(script);
-  if (check_place_ == CheckPlace::outside) return played;
-  if (played.remarks.cut != process::Cut::none) reason_for_outside_.clear();
-  check_place_ = CheckPlace::inside;
-  if (reason_for_outside_.empty()) return played;
-  move_check_outside();
-  // What the check has changed inside, it really changes from now on.
-  std::filesystem::remove(sandbox_.dropped_paths());
-  script.run = 0;  // An outside server has state under the first number by now.
-  return player_->play(script);
-}
-
-void ServicePlayer::move_check_outside() {
-  check_place_ = CheckPlace::outside;
-  settings_.tell("Running the check outside the simulation, where it is not isolated.\n", false);
-}
-
-// A mere error shows no need of the machine. And outside, a check that works on the run's private files would
-// get the user's own.
-void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std::size_t number) {
-  process::Supervisor& supervisor = *ws::supervisor_of(run);
-  const bool has_private_files = supervisor.has_private_files();
-  if (!setup_.options.outside_ports.empty() && !has_private_files) {
-    reason_for_outside_ = "the services use --outside-port";
-    return move_check_outside();
-  }
-  if (!has_private_files) reason_for_outside_ = "the simulation cannot run it";  // That throws.
-  const search::CheckOutput output = check_inside(run, peers, number);
-  const auto& check =
-      *std::ranges::find(supervisor.instances(), "the check", &process::Instance::service_name);
-  const bool was_refused = !check.refused_ports.empty();
-  const bool has_suffered = output.exit_code != 0 || !output.errors.empty() || output.text.empty();
-  const bool changes_files = !check.file_writers.empty();
-  const bool leaves = was_refused && (!has_private_files || (has_suffered && !changes_files));
-  reason_for_outside_ = leaves ? "it calls a server that the simulation lacks" : "";
-  run.set_check(output);
 }
 
 void ServicePlayer::deliver_logs() const {
@@ -152,7 +105,7 @@ bool ServicePlayer::has_logs() const {
 
 bool ServicePlayer::shares_outside() const {
   return !setup_.options.outside_ports.empty() || !setup_.outside_paths.empty() || has_logs() ||
-         check_place_ == CheckPlace::outside;
+         setup_.checks_outside;
 }
 
 std::vector<std::string> ServicePlayer::new_warnings() {
@@ -163,12 +116,7 @@ std::vector<std::string> ServicePlayer::new_warnings() {
                          [this](const std::string& line) { return told_.insert(line).second; });
     return news;
   };
-  std::set<std::string> all = process::SharedLines(sandbox_.warnings()).all();
-  if (check_place_ == CheckPlace::outside)
-    all.insert("The check runs outside the simulation, because " + reason_for_outside_ +
-               ". It is not isolated there, and of a run's files it sees only those in WAVETANK_RUN_DIR. "
-               "--isolated keeps it inside.");
-  std::vector<std::string> warnings = news_of(all);
+  std::vector<std::string> warnings = news_of(process::SharedLines(sandbox_.warnings()).all());
   std::vector<std::string> paths = news_of(process::SharedLines(sandbox_.dropped_paths()).all());
   // The folder of a log is really made.
   std::erase_if(paths, [this](const std::string& path) {
@@ -371,14 +319,12 @@ void ServicePlayer::serve(ws::Run& run) {
     ending = std::current_exception();  // The run is judged as far as it got.
   }
   if (!setup_.check.empty() && !settings_.is_interrupted()) {
-    if (check_place_ == CheckPlace::open && !impl.failed()) try_check_inside(impl, peers, number);
-    if (check_place_ == CheckPlace::outside) {
+    if (setup_.checks_outside) {
       ws::supervisor_of(impl)->spool_logs();
       deliver_logs();
       impl.set_check(check(impl.cluster(), number, processes.front().folder()));
     }
-    if (check_place_ == CheckPlace::inside && !impl.failed())
-      impl.set_check(check_inside(impl, peers, number));
+    if (!setup_.checks_outside && !impl.failed()) impl.set_check(check_inside(impl, peers, number));
   }
   if (ending) std::rethrow_exception(ending);
 }
@@ -392,10 +338,22 @@ search::CheckOutput ServicePlayer::check_inside(ws::RunImpl& run, ws::PeerGroup&
   } catch (const wavetank::Error& error) {
     return {1, "", std::string("The run's records cannot be dumped. ") + error.what()};
   }
-  return peers.check(shell_command(setup_.check),
-                     {{"WAVETANK_CONTROL", "http://127.0.0.1:" + std::to_string(process::kAbsentControlPort)},
-                      {"WAVETANK_RUN", std::to_string(number)},
-                      {"WAVETANK_RECORDS", WT_RUN_FOLDER + records}});
+  search::CheckOutput output =
+      peers.check(shell_command(setup_.check),
+                  {{"WAVETANK_CONTROL", "http://127.0.0.1:" + std::to_string(process::kAbsentControlPort)},
+                   {"WAVETANK_RUN", std::to_string(number)},
+                   {"WAVETANK_RECORDS", WT_RUN_FOLDER + records}});
+  for (const process::Instance& instance : ws::supervisor_of(run)->instances()) {
+    if (instance.service_name != "the check" || instance.refused_ports.empty()) continue;
+    const std::string hint =
+        absl::StrCat("The check calls port ", *instance.refused_ports.begin(),
+                     ", where the simulation has no server. --outside-port lets it reach the real one, and "
+                     "--outside-check runs it on the machine.");
+    process::SharedLines(sandbox_.warnings()).add(hint);
+    if (output.exit_code != 0)
+      absl::StrAppend(&output.errors, output.errors.ends_with('\n') ? "" : "\n", hint);
+  }
+  return output;
 }
 
 // The check runs in real time, beside a cluster that has loaded the run's data.
@@ -417,15 +375,15 @@ search::CheckOutput ServicePlayer::check(wavetank::Cluster& cluster, std::size_t
 
 std::optional<search::CheckOutput> ServicePlayer::check_without_work(std::size_t run) {
   const search::Script script{{.seed = settings_.seed}};
-  if (check_place_ == CheckPlace::inside || !peers_.prepare.empty()) {
+  if (!setup_.checks_outside || !peers_.prepare.empty()) {
     const auto check_alone = [&](ws::Run& alone) {
       ws::RunImpl& impl = current_run();
       load_input(alone.cluster());
       ws::PeerGroup peers(impl, peers_, names_.front());
       peers.start();
       const std::string run_dir = ws::supervisor_of(impl)->folder() + "/" + names_.front();
-      impl.set_check(check_place_ == CheckPlace::inside ? check_inside(impl, peers, number_of(run))
-                                                        : check(impl.cluster(), number_of(run), run_dir));
+      impl.set_check(setup_.checks_outside ? check(impl.cluster(), number_of(run), run_dir)
+                                           : check_inside(impl, peers, number_of(run)));
     };
     return ws::FunctionPlayer(setup_.campaign, check_alone, *shared_, settings_)
         .play_once(search::script_of(script.trial, settings_), false)

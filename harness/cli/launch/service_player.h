@@ -26,6 +26,7 @@ struct ServiceSetup {
   std::vector<std::string> outside_paths{};
   process::ChosenPorts ports{};
   bool is_isolated = false;
+  bool checks_outside = false;
 };
 
 class ServicePlayer final : public search::Player {
@@ -45,11 +46,6 @@ class ServicePlayer final : public search::Player {
   bool has_logs() const;
 
  private:
-  enum class CheckPlace : std::uint8_t { open, inside, outside };
-
-  search::Played play_and_place_check(search::Script script);
-  void move_check_outside();
-  void try_check_inside(wavetank::sim::RunImpl& run, wavetank::sim::PeerGroup& peers, std::size_t number);
   void serve(wavetank::sim::Run& run);
   const std::string& dumped_input(const search::Script& script, wavetank::TimePoint date);
   void release_input(wavetank::sim::Run& run, const std::string& stage) const;
@@ -76,9 +72,6 @@ class ServicePlayer final : public search::Player {
   const process::Sandbox sandbox_;
   std::set<std::string> told_;  // new_warnings() has returned these warnings and paths.
   std::pair<wavetank::TimePoint, std::string> dumped_;  // the input of the runs with this date
-  std::size_t plays_ = 0;
-  CheckPlace check_place_ = CheckPlace::inside;
-  std::string reason_for_outside_;
   std::shared_ptr<wavetank::sim::SharedProcesses> shared_;
   std::optional<wavetank::sim::FunctionPlayer> player_;
 };

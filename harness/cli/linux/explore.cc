@@ -16,7 +16,9 @@
 #include "harness/cli/launch/signal_scope.h"
 #include "harness/cli/linux/explore_arguments.h"
 #include "harness/cli/linux/search_options.h"
+#include "harness/core/secrets/names.h"
 #include "harness/core/text/text.h"
+#include "harness/host/system/output_file.h"
 #include "harness/host/system/test_run.h"
 #include "harness/search/console.h"
 #include "harness/search/known_findings.h"
@@ -57,23 +59,22 @@ std::string junit_of(Summary summary) {
 int print_results(const ExploreArguments& arguments, const Summary& summary) {
   print_text(arguments, search::results_text(summary));
   if (arguments.json) std::printf("%s\n", cluster::json::serialize(search::summary_to_json(summary)).c_str());
-  if (!arguments.junit.empty() && !search::write_file(arguments.junit, junit_of(summary)))
-    return stop_exploring(kExitUsage, "Cannot write '" + arguments.junit + "'.");
-  return exit_code_for(summary);
+  if (arguments.junit.empty()) return exit_code_for(summary);
+  const Status written =
+      write_output(arguments.junit, FileKind::other, Audience::everybody, junit_of(summary));
+  return written.ok() ? exit_code_for(summary) : stop_exploring(kExitUsage, message_of(written));
 }
 
 // Creates the folder of a file, and tells whether the file can be written. An earlier report would pass for
 // that of a search which has stopped with an error, so it goes.
-bool prepare_to_write(const fs::path& file) {
+Status prepare_to_write(const fs::path& path) {
   std::error_code ignored;
-  fs::create_directories(file.parent_path(), ignored);
-  const bool is_stream = fs::is_symlink(file, ignored) &&
-                         (file.string().starts_with("/dev/") || file.string().starts_with("/proc/"));
-  if (fs::exists(file, ignored) && (!fs::is_regular_file(file, ignored) || is_stream))
-    return !fs::is_directory(file, ignored) && ::access(file.c_str(), W_OK) == 0;
-  if (!search::write_file(file.string(), "")) return false;
-  fs::remove(fs::canonical(file, ignored), ignored);  // A link to the file stays.
-  return true;
+  fs::create_directories(path.parent_path(), ignored);
+  const StatusOr<std::unique_ptr<OutputFile>> file =
+      OutputFile::open(path, FileKind::other, Audience::everybody);
+  if (file.ok() && (*file)->is_regular())
+    fs::remove(fs::canonical(path, ignored), ignored);  // A link to it stays.
+  return file.status();
 }
 
 int merge_shards(const ExploreArguments& arguments) {
@@ -128,7 +129,7 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
                       launch::ServicePlayer& player) {
   const search::Settings& settings = arguments.settings;
   Summary& summary = state.summary;
-  summary.command = absl::StrJoin(arguments.services, " ");
+  summary.command = secrets::in_shell_text(absl::StrJoin(arguments.services, " "));
   summary.language =
       arguments.language.empty() ? language_of_services(arguments.services) : arguments.language;
   summary.shard = settings.shard;
@@ -185,6 +186,7 @@ launch::ServiceSetup services_of(const ExploreArguments& arguments) {
   setup.outside_paths = arguments.outside_paths;
   setup.ports = arguments.ports;
   setup.is_isolated = arguments.is_isolated;
+  setup.checks_outside = arguments.checks_outside;
   setup.options.outside_ports = arguments.outside_ports;
   if (arguments.spin_limit_s > 0) setup.options.spin_limit = std::chrono::seconds(arguments.spin_limit_s);
   if (arguments.memory_limit_mib > 0) setup.options.memory_limit_bytes = arguments.memory_limit_mib << 20;
@@ -238,12 +240,12 @@ int run_explore(const std::vector<std::string>& command_line) {
   const char* const more_options = std::getenv(kExploreOptionsVariable);
   ExploreArguments arguments =
       parse_explore_arguments(command_line, more_options == nullptr ? "" : more_options);
-  const bool can_write = arguments.junit.empty() || prepare_to_write(arguments.junit);
+  const Status writable = arguments.junit.empty() ? ok_status() : prepare_to_write(arguments.junit);
   if (arguments.exit_code) {
     std::fputs(arguments.message.c_str(), *arguments.exit_code == 0 ? stdout : stderr);
     return *arguments.exit_code;
   }
-  if (!can_write) return stop_exploring(kExitUsage, "--junit: cannot write '" + arguments.junit + "'.");
+  if (!writable.ok()) return stop_exploring(kExitUsage, "--junit: " + std::string(message_of(writable)));
   if (const Status read = take_known(arguments.known, arguments.settings); !read.ok())
     return stop_exploring(kExitUsage, message_of(read));
   if (!arguments.merged.empty()) return merge_shards(arguments);

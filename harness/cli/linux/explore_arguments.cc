@@ -230,8 +230,9 @@ std::string canonical_outside_path(const std::string& text) {
 
 void add_machine_options(CLI::App& app, ExploreArguments& out) {
   app.add_flag("--isolated", out.is_isolated,
-               "Change no real file and reach no real server: keep logs private, and run --check inside the "
-               "simulation");
+               "Change no real file and reach no real server: keep logs private too");
+  app.add_flag("--outside-check", out.checks_outside,
+               "Run --check outside the simulation, where it reaches real files and servers");
   add_repeatable(app, "--outside-path", out.outside_paths, "PATH",
                  "Let the processes really change this file or folder, as for coverage data. Changes to all "
                  "others are private to their run.")
@@ -415,8 +416,12 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   if (out.settings.has_input_faults && out.load.empty())
     return wrong_usage("--input-faults needs input from --load.");
   out.settings.tries_other_classes = app.count("--seed") > 0 && out.settings.debugger.empty();
-  if (out.is_isolated && (!out.outside_ports.empty() || !out.outside_paths.empty()))
-    return wrong_usage("--isolated lets nothing out, so it excludes --outside-port and --outside-path.");
+  if (out.is_isolated && (!out.outside_ports.empty() || !out.outside_paths.empty() || out.checks_outside))
+    return wrong_usage(
+        "--isolated lets nothing out, so it excludes --outside-port, --outside-path and --outside-check.");
+  if (out.checks_outside && (out.check.empty() || out.postgres || !out.peers.empty()))
+    return wrong_usage(
+        "--outside-check needs --check, and excludes --postgres and --peer, which run inside.");
   const bool runs_nothing = !out.merged.empty() || !out.recording.empty();
   if (runs_nothing && !command.empty()) return wrong_usage("--merge and --recording take no command.");
   if (!runs_nothing && services.empty())

@@ -24,6 +24,7 @@ struct ExploreArguments {
   std::vector<std::uint16_t> outside_ports;
   std::vector<std::string> outside_paths;  // They are canonical.
   bool is_isolated = false;
+  bool checks_outside = false;
   process::ChosenPorts ports;
   std::optional<TimeNs> date_ns;
   std::int64_t spin_limit_s = 0;  // For these three, 0 stands for the default.

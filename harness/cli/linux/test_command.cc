@@ -15,6 +15,7 @@
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/linux/search_options.h"
 #include "harness/cli/unknown_option.h"
+#include "harness/core/secrets/names.h"
 #include "harness/core/text/text.h"
 #include "harness/host/config/named_options.h"
 #include "harness/host/system/linux/process_tree.h"
@@ -45,7 +46,7 @@ constexpr const char* kTestExamples = R"(Examples:
   wavetank test --seeds 100 --max-delay 1s -- node --test
   wavetank test --faults -- pytest test_orders.py
   wavetank test --faults --time 300 --without 'crash broker' --json -- go test ./... > result.json
-  wavetank test --postgres postgresql://shop:secret@localhost:5433/shop --peer redis-server -- pytest
+  wavetank test --postgres postgresql://shop@localhost:5433/shop --peer redis-server -- pytest
   wavetank test -- wavetank serve --port 9092 -- pytest
 
 The command keeps its folder, environment, files and exit code, but reaches only its peers and its own servers.
@@ -99,7 +100,8 @@ void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
   app.add_option(
          "--postgres",
          [&run](const CLI::results_t& texts) {
-           run.postgres = texts.empty() ? "" : texts.back();
+           // The server asks for no password, and the Repeat line must give the same run without one.
+           run.postgres = texts.empty() ? "" : secrets::in_command_line(texts).back();
            return true;
          },
          "Start the installed PostgreSQL inside with an empty database, and set PGHOST, DATABASE_URL and "
@@ -223,7 +225,7 @@ int run_fault_search(TestArguments& arguments) {
   settings.tell = search::Console(true);
   const launch::RepeatLine repeat(run);
   search::Summary summary;
-  summary.command = shell_line(run.command);
+  summary.command = shell_line(secrets::in_command_line(run.command));
   summary.repeat_head = repeat.head + " --faults";
   summary.repeat_tail = repeat.tail;
   summary.shard = settings.shard;
@@ -304,7 +306,7 @@ int run_test_command(std::vector<std::string> command_line) {
     if (!arguments.folder_of_peers.empty()) {
       if (!launch::start_peers(arguments.run, arguments.folder_of_peers)) return launch::kExitNotSimulated;
     } else if (!command_line.empty()) {
-      launch::tell_user("warning: '" + shell_line(command_line) +
+      launch::tell_user("warning: '" + shell_line(secrets::in_command_line(command_line)) +
                         "' has no effect below another 'wavetank test'.");
     }
     launch::tell_user(replace_this_process(arguments.run.command));

@@ -1,7 +1,7 @@
 #include "harness/core/runner/core_options.h"
 
+#include "harness/core/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
-#include "sim/cluster/key_store_configs.h"
 #include "sim/config/resolver.h"
 #include "sim/config/rows.h"
 #include "sim/kafka/groups/model/group.h"
@@ -43,7 +43,6 @@ std::span<const GroupWait> group_waits() {
 
 void prepare(CoreOptions& options, WallClock& wall) {
   if (options.resumed) return;
-  options.cluster.static_configs = cluster::without_key_store_secrets(options.cluster.static_configs);
   // In virtual time only simulated clients could use Pulsar's side, so it must be asked for.
   const bool is_pulsar_wanted = options.clock != ClockMode::virtual_time || options.cluster.pulsar;
   options.cluster.pulsar = options.with_pulsar && is_pulsar_wanted && !options.cluster.replicated;
@@ -59,6 +58,11 @@ void prepare(CoreOptions& options, WallClock& wall) {
   for (const GroupWait& wait : group_waits()) options.cluster.group_configs.try_emplace(wait.config, 0);
 }
 
+cluster::ClusterOptions simulated_options(const CoreOptions& options) {
+  return options.resumed ? recorded_options(*options.resumed).value()
+                         : secrets::with_stand_ins(options.cluster);
+}
+
 Status configure_runner(const CoreOptions& options, const SimulatedCluster& simulated,
                         RunnerOptions& runner) {
   runner.clock = options.clock;
@@ -68,9 +72,10 @@ Status configure_runner(const CoreOptions& options, const SimulatedCluster& simu
   if (options.resumed) runner.output_window_bytes = options.resumed->output_window_bytes;
   runner.listen = options.clock != ClockMode::virtual_time;
   runner.options_json = cluster::to_json(simulated.cluster().options());
+  runner.secrets = std::make_shared<secrets::Filter>(options.cluster, simulated.cluster().options());
   if (cluster::parse_object(runner.options_json).ok()) return ok_status();
   return make_status(StatusCode::kInvalidArgument,
-                     "A text among the options (cluster id, user, password, rack, …) is not UTF-8.");
+                     "A text among the options (cluster id, user, rack, …) is not UTF-8.");
 }
 
 }  // namespace wt::harness

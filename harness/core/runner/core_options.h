@@ -17,8 +17,8 @@ inline constexpr DurationNs kLongestJump_ns = 3'650 * kDay_ns;
 struct RecordingOptions {
   enum class Where : std::uint8_t { off, memory, file };
   Where where = Where::memory;
-  std::string path;                                 // of a file
-  std::uint64_t limit_bytes = 64ULL * 1024 * 1024;  // Beyond this size the recording is partial.
+  std::string path;                                        // of a file
+  std::uint64_t limit_bytes = kDefaultJournalLimit_bytes;  // Beyond this size the recording is partial.
 };
 
 struct CoreOptions {
@@ -34,7 +34,8 @@ struct CoreOptions {
   bool with_registry = true;
   // Simulated clients record what they do and see in this history, which must outlive the session.
   clients::History* history = nullptr;
-  // This is the head of the recording that the session goes on with. `cluster` must have its options, and
+  // This is the head of the recording that the session goes on with. `cluster` must have its options, in
+  // which real secrets may replace the stand-ins, and
   // SessionCore::resume() takes the place of wait_until_ready().
   std::optional<JournalHead> resumed;
 };
@@ -55,7 +56,10 @@ std::span<const GroupWait> group_waits();
 // Sets the cluster's options that follow from the others, such as its epoch.
 void prepare(CoreOptions& options, WallClock& wall);
 
-// Fills in the clock and the head of the recording. `simulated` was made from the prepared options.
+// Returns the options of the simulation, which has stand-ins for their secrets. They must be prepared.
+cluster::ClusterOptions simulated_options(const CoreOptions& options);
+
+// Fills in the clock and the head of the recording. `simulated` was made from simulated_options().
 Status configure_runner(const CoreOptions& options, const SimulatedCluster& simulated, RunnerOptions& runner);
 
 }  // namespace wt::harness

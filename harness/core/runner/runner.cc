@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/secrets/names.h"
 #include "harness/core/simulation/skipped_time.h"
 
 namespace wt::harness {
@@ -112,7 +113,9 @@ void Runner::note_skipped_time() {
 
 void Runner::end_turn() {
   if (recorder_ != nullptr && !over_) recorder_->checkpoints();
-  if (kernel_.finding() && !over_) {
+  // A wait must not report what has not been stored.
+  if (!may_respond()) watchers_.clear();
+  if ((kernel_.finding() || !stored_.ok()) && !over_) {
     end_recording();
     close_ports();
     host_.on_finding();
@@ -176,7 +179,13 @@ void Runner::begin_batch() {
   if (recorder_ != nullptr) recorder_->begin_batch();
 }
 
-std::string Runner::record_and_execute(const std::string& request) {
+bool Runner::may_respond() {
+  if (store_ && stored_.ok()) stored_ = store_();
+  return stored_.ok();
+}
+
+std::string Runner::record_and_execute(const std::string& given) {
+  const std::string request = secrets::in_command(given);
   begin_batch();
   if (recorder_ != nullptr) {
     recorder_->input(EntryKind::execute, 0,
@@ -220,6 +229,8 @@ bool Runner::accept(std::size_t listener, const std::string& peer_host,
     recorder_->flush();
   }
   const StatusOr<ConnectionId> connection = boundary_.accept(listener);
+  if (connection.ok() && options_.secrets != nullptr)
+    options_.secrets->open(*connection, boundary_.listeners()[listener].service);
   if (connection.ok()) adopt(*connection);
   boundary_.settle();
   return connection.ok();
@@ -240,6 +251,20 @@ void Runner::delay_work(const BrokerWork& work, DurationNs wall_ns) {
     record_and_execute(call);
 }
 
+void Runner::replace_secrets(std::vector<ConnectionInput>& inputs) {
+  for (ConnectionInput& input : inputs) {
+    if (input.kind == EntryKind::reset) options_.secrets->close(input.connection);
+    if (input.kind != EntryKind::bytes) {
+      filtered_.push_back(std::move(input));
+      continue;
+    }
+    for (Slice& bytes : options_.secrets->take(input.connection, input.bytes))
+      filtered_.push_back({EntryKind::bytes, input.connection, std::move(bytes)});
+  }
+  inputs.swap(filtered_);
+  filtered_.clear();
+}
+
 DurationNs Runner::deliver(std::vector<ConnectionInput>& inputs) {
   const auto before = [](const ConnectionInput& a, const ConnectionInput& b) {
     return a.connection < b.connection;
@@ -252,6 +277,7 @@ DurationNs Runner::deliver(std::vector<ConnectionInput>& inputs) {
     if (input.kind == EntryKind::reset) reset = input.connection;
     return !streams_.exists(input.connection);
   });
+  if (options_.secrets != nullptr) replace_secrets(inputs);
   if (inputs.empty()) return 0;
   begin_batch();
   if (recorder_ != nullptr) {
@@ -281,6 +307,12 @@ void Runner::unblock(std::span<const ConnectionId> connections) {
 
 void Runner::on_outputs(std::vector<Output>& outputs) {
   if (recorder_ != nullptr) recorder_->outputs(outputs);
+  if (!may_respond()) return;
+  for (Output& output : outputs) {
+    if (options_.secrets == nullptr) break;
+    options_.secrets->respond(output.connection, output.bytes);
+    if (output.over) options_.secrets->close(output.connection);
+  }
   if (guest_ != nullptr) guest_->on_outputs(outputs);
   host_.on_outputs(outputs);
 }

@@ -22,6 +22,7 @@
 #include "harness/core/runner/host.h"
 #include "harness/core/runner/parks.h"
 #include "harness/core/runner/wall_clock.h"
+#include "harness/core/secrets/filter.h"
 
 namespace wt::harness {
 
@@ -37,6 +38,8 @@ struct RunnerOptions {
   bool resumes = false;             // The simulation stands still until Runner::resume() is called.
   // A resumed simulation is told these addresses, wherever the host listens, or its replay would differ.
   std::vector<ListenerAddress> recorded_addresses;
+  // It replaces the secrets in what clients send. Without it, their bytes pass as they are.
+  std::shared_ptr<secrets::Filter> secrets;
 };
 
 // Something that a client has done. The kind is `bytes`, `half_close` or `reset`.
@@ -83,6 +86,8 @@ class Runner final : private OutputReceiver {
   // Returns how long the host may sleep if nothing arrives, which is at most `at_most_wall_ns`, and flushes
   // the recording unless that is zero. kNever_ns stands for no limit.
   DurationNs prepare_sleep(DurationNs at_most_wall_ns);
+  // `store` is called before any response leaves. Its error ends the run, and that response never leaves.
+  void store_before_responses(std::function<Status()> store) { store_ = std::move(store); }
   // Ends the run: fails the calls that are still waiting and completes the recording.
   void finish();
 
@@ -161,12 +166,15 @@ class Runner final : private OutputReceiver {
   void update_ports();
   void close_ports();
   void begin_batch();
-  std::string record_and_execute(const std::string& request);
+  bool may_respond();
+  void replace_secrets(std::vector<ConnectionInput>& inputs);
+  std::string record_and_execute(const std::string& given);
   void on_outputs(std::vector<Output>& outputs) override;
   void release_parks(const std::vector<std::uint64_t>& ids);
   void release_queued_parks();
 
   // runner_calls.cc
+  Status why_over() const;
   void enqueue(std::function<void()> call);
   void run_calls();
   void run_callbacks();
@@ -185,6 +193,9 @@ class Runner final : private OutputReceiver {
   Guest* guest_ = nullptr;
   std::function<Status(const std::string&)> command_check_;
   std::function<void(const Execute&)> before_first_client_;
+  std::function<Status()> store_;
+  Status stored_;
+  std::vector<ConnectionInput> filtered_;
   Boundary boundary_;
   Kernel& kernel_;
   Streams& streams_;

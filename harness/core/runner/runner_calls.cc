@@ -20,6 +20,11 @@ Status ended_by_finding(const Kernel& kernel) {
 
 }  // namespace
 
+Status Runner::why_over() const {
+  return stored_.ok() ? ended_by_finding(kernel_)
+                      : make_status(StatusCode::kUnavailable, message_of(stored_));
+}
+
 // Dropping a call reports stopped_status() to its callback.
 void Runner::enqueue(std::function<void()> call) {
   if (!finished_) calls_.push_back(std::move(call));
@@ -48,11 +53,11 @@ void Runner::run_callbacks() {
 
 void Runner::execute(std::string request, Callback<StatusOr<std::string>> done) {
   enqueue([this, request = std::move(request), done = exactly_once(std::move(done))] {
-    StatusOr<std::string> response = ended_by_finding(kernel_);
+    StatusOr<std::string> response = why_over();
     if (!over_) {
       const Status allowed = command_check_ ? command_check_(request) : ok_status();
       response = allowed.ok() ? StatusOr<std::string>(record_and_execute(request)) : allowed;
-      if (has_run_out_of_memory(kernel_)) response = ended_by_finding(kernel_);
+      if (has_run_out_of_memory(kernel_) || !may_respond()) response = why_over();
     }
     after_turn_.emplace_back([done, response = std::move(response)]() mutable { done(std::move(response)); });
   });
@@ -69,7 +74,7 @@ void Runner::advance(DurationNs by_ns, bool silence_counts, Callback<Status> don
 void Runner::begin_advance(Advance advance) {
   advancing_ = std::move(advance.done);
   advance_start_ns_ = kernel_.now();
-  if (over_) return complete_advance(ended_by_finding(kernel_));
+  if (over_) return complete_advance(why_over());
   if (guest_ != nullptr) {
     run_until([] { return false; }, saturating_add(kernel_.now(), advance.by_ns));
     return complete_advance(ok_status());

@@ -26,11 +26,9 @@ std::int64_t Cluster::load(const std::string& path, const LoadOptions& options) 
 std::vector<std::string> Cluster::dump(const std::string& path, const std::vector<std::string>& topics) {
   const auto impl = impl_;
   const wt::harness::ExecuteCommand execute = executor_of(*impl);
-  const wt::StatusOr<std::unique_ptr<wt::harness::DumpFile>> file = wt::harness::DumpFile::open(path);
-  if (!file.ok()) detail::ClusterImpl::raise(file.status());
   json::object request;
   request["topics"] = json::array(topics.begin(), topics.end());
-  const json::object response = (*file)->write(request, execute);
+  const json::object response = wt::harness::dump_to_file(path, request, execute);
   return wt::harness::json_access::texts_at(detail::unwrap(json::serialize(response)), "notes");
 }
 

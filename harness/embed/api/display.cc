@@ -5,6 +5,7 @@
 
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/embed/api/failure_recordings.h"
+#include "harness/host/config/security_settings.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -51,7 +52,7 @@ std::string Display::page_url() {
   const std::scoped_lock lock(server_mutex_);
   if (server_ == nullptr) {
     wt::harness::HttpServerOptions options;
-    options.host = session_.options().listen;
+    options.host = wt::harness::control_host(session_.options(), false);
     auto started = wt::harness::HttpServer::start(backend_, options);
     if (!started.ok()) ClusterImpl::raise(started.status());
     server_ = *std::move(started);

@@ -340,12 +340,16 @@ HttpServer::HttpServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 HttpServer::~HttpServer() = default;
 
 StatusOr<std::unique_ptr<HttpServer>> HttpServer::start(ControlBackend& backend,
-                                                        const HttpServerOptions& options) {
+                                                        const HttpServerOptions& options) try {
   auto impl = std::make_unique<Impl>(backend, options);
   if (Status opened = impl->open(); !opened.ok()) return opened;
   impl->keep_port();
   impl->run();
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
+} catch (const std::runtime_error& error) {
+  // Asio and std::thread throw when descriptors or threads run out.
+  return make_status(StatusCode::kUnavailable,
+                     std::string("The control API cannot start: ") + error.what() + ".");
 }
 
 std::uint16_t HttpServer::port() const noexcept {

@@ -13,7 +13,7 @@ namespace {
 std::string client_warnings(Session& session) {
   if (session.recording().where == RecordingOptions::Where::off) return "";
   const bool is_complete = session.flush_recording().ok();
-  return warnings_paragraph(session.recording(), session.recorded(), is_complete);
+  return warnings_paragraph(session.recording(), session.recorded(kMostChecked_bytes + 1), is_complete);
 }
 
 }  // namespace

@@ -9,7 +9,6 @@
 #include "harness/host/config/named_options.h"
 #include "harness/host/config/pulsar_settings.h"
 #include "harness/host/config/session_options.h"
-#include "sim/cluster/key_store_configs.h"
 #include "sim/cluster/option_table.h"
 #include "sim/config/broker_checks.h"
 #include "sim/config/catalog.h"
@@ -132,11 +131,7 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
   if (def == nullptr &&
       config::effect_of(config::ResourceType::broker, parts.name) != config::Effect::removed)
     return false;
-  // A recording holds these lines, and people pass recordings on.
-  const bool is_secret = def != nullptr ? def->is_sensitive() : key.find("password") != std::string::npos;
-  // The secrets of key stores are needed until the start, which drops them.
-  const bool is_needed = holds_plain_users(key) || !cluster::key_store_config(key).empty();
-  options.cluster.static_configs[key] = is_secret && !is_needed ? "" : value;
+  options.cluster.static_configs[key] = value;
   if (key == config::broker::kSaslOauthbearerJwksEndpointUrl.name) {
     take_key_set(options.cluster, key, value);
   } else if (depends_on_listeners(key)) {

@@ -121,6 +121,10 @@ StatusOr<StoreContents> read_pkcs12(const std::string& bytes, const std::string&
   return contents;
 }
 
+Status unneeded(const std::string& why) {
+  return make_status(StatusCode::kNotFound, why);
+}
+
 StatusOr<std::string> read_store_file(const std::string& path) {
   std::ifstream file;
   if (const Status opened = open_text_file(path, file); !opened.ok())
@@ -139,7 +143,7 @@ StatusOr<StoreContents> read_store(const config::Resolver& configs, const StoreR
   const std::string path(configs.text(store.location));
   const std::string password(configs.text(is_pem ? config::broker::kSslKeyPassword : store.password));
   if (!given.empty() && !is_pem) return unusable(std::string(store.type.name) + " is not PEM");
-  if (given.empty() && path.empty()) return unusable(std::string(store.location.name) + " is missing");
+  if (given.empty() && path.empty()) return unneeded(std::string(store.location.name) + " is missing");
   if (!given.empty() && !path.empty())
     return unusable(std::string(store.location.name) + " is given besides the PEM text");
   const StatusOr<std::string> bytes = given.empty() ? read_store_file(path) : StatusOr<std::string>(given);
@@ -154,7 +158,7 @@ StatusOr<StoreContents> read_store(const config::Resolver& configs, const StoreR
 
 Status take_key_store(const config::Resolver& configs, TlsOptions& tls) {
   if (!tls.certificate_file.empty() || !tls.key_file.empty())
-    return unusable("the certificate and its key are given as files");
+    return unneeded("the certificate and its key are given as files");
   const StatusOr<StoreContents> contents =
       read_store(configs, kKeyStore,
                  std::string(configs.get(config::broker::kSslKeystoreCertificateChain))
@@ -167,8 +171,8 @@ Status take_key_store(const config::Resolver& configs, TlsOptions& tls) {
 }
 
 Status take_trust_store(const config::Resolver& configs, TlsOptions& tls) {
-  if (tls.client_auth == ClientAuth::none) return unusable("clients are not asked for certificates");
-  if (!tls.client_ca_file.empty()) return unusable("the authority is given as a file");
+  if (tls.client_auth == ClientAuth::none) return unneeded("clients are not asked for certificates");
+  if (!tls.client_ca_file.empty()) return unneeded("the authority is given as a file");
   const StatusOr<StoreContents> contents =
       read_store(configs, kTrustStore, std::string(configs.get(config::broker::kSslTruststoreCertificates)));
   if (!contents.ok()) return contents.status();
@@ -176,9 +180,13 @@ Status take_trust_store(const config::Resolver& configs, TlsOptions& tls) {
   return ok_status();
 }
 
+bool names_store(const std::string& key) {
+  return !key.ends_with(".password") && !key.ends_with(".type");
+}
+
 }  // namespace
 
-void settle_key_stores(SessionOptions& options) {
+UnusableStore settle_key_stores(SessionOptions& options) {
   config::Map configs;  // The names have no listener's prefix here.
   std::map<std::string, bool> is_of_trust_store;
   for (const auto& [key, value] : options.cluster.static_configs) {
@@ -189,15 +197,19 @@ void settle_key_stores(SessionOptions& options) {
     configs.try_emplace(name, value);
     is_of_trust_store[key] = name.starts_with("ssl.truststore");
   }
-  if (configs.empty()) return;
+  if (configs.empty()) return {};
   const Status of_keys = take_key_store(config::Resolver(configs), options.tls);
   const Status of_trust = take_trust_store(config::Resolver(configs), options.tls);
   for (const auto& [key, trusts] : is_of_trust_store) {
     const Status& status = trusts ? of_trust : of_keys;
     if (status.ok()) continue;
+    if (status.code() != StatusCode::kNotFound && names_store(key) &&
+        !options.cluster.static_configs[key].empty())
+      return {key, std::string(message_of(status))};
     options.cluster.warnings[key] =
         "The broker config '" + key + "' has no effect, because " + std::string(message_of(status)) + ".";
   }
+  return {};
 }
 
 }  // namespace wt::harness

@@ -100,7 +100,7 @@ Status settle_authentication(SessionOptions& options) {
   const bool has_own = own != users.end();
   const bool is_enabled = given(options, "authenticationEnabled") == "true";
   if (has_own) {
-    StatusOr<std::string> key = read_key(own->second, "The token key", false);
+    StatusOr<std::string> key = read_token_key(own->second);
     if (!key.ok()) return key.status();
     own->second = std::move(*key);
   }
@@ -191,19 +191,19 @@ void settle_tls_list(SessionOptions& options, const std::string& name, std::vect
     warn_if_given(options, name, "because another setting gives the list that all ports share");
 }
 
-// Returns why the settings give no usable TLS ports, or an empty text.
-std::string obstacle_to_tls(const SessionOptions& options) {
+Status check_tls_files(const SessionOptions& options) {
   if (given(options, "tlsCertificateFilePath").empty() != given(options, "tlsKeyFilePath").empty())
-    return "unless tlsCertificateFilePath and tlsKeyFilePath are given together";
+    return bad_setting("A TLS port needs both tlsCertificateFilePath and tlsKeyFilePath, or neither.");
   for (const char* const name : {"tlsCertificateFilePath", "tlsKeyFilePath", "tlsTrustCertsFilePath"}) {
     const std::string path = given(options, name);
-    if (!path.empty() && !std::ifstream(to_path(path)).is_open())
-      return "because '" + path + "' cannot be read";
+    if (path.empty() || std::ifstream(to_path(path)).is_open()) continue;
+    return bad_setting("The security setting '" + std::string(name) + "' cannot be applied, because '" +
+                       path + "' cannot be read. To start without it, give it an empty value.");
   }
-  return "";
+  return ok_status();
 }
 
-// A broker.conf of production names hosts and files that a test's machine lacks. Its main ports still open.
+// A broker.conf of production names hosts that a test's machine lacks. Its main ports still open.
 std::vector<pulsar::Listener> settle_listeners(SessionOptions& options) {
   auto& settings = options.cluster.static_configs;
   const bool is_main_tls = options.cluster.security.tls();
@@ -214,8 +214,6 @@ std::vector<pulsar::Listener> settle_listeners(SessionOptions& options) {
     obstacle.pop_back();
   } else if (options.cluster.replicated) {
     obstacle = "with the replicated log, which has no Pulsar ports";
-  } else if (!is_main_tls && std::ranges::any_of(*listeners, &pulsar::Listener::tls)) {
-    obstacle = obstacle_to_tls(options);
   }
   if (obstacle.empty()) return *listeners;
   for (const char* const name :
@@ -292,6 +290,10 @@ void settle_tls(SessionOptions& options, const std::vector<pulsar::Listener>& li
 
 }  // namespace
 
+StatusOr<std::string> read_token_key(const std::string& value) {
+  return read_key(value, "The token key", false);
+}
+
 Status settle_pulsar_settings(SessionOptions& options) {
   if (Status ports = settle_ports(options, "brokerServicePort", options.pulsar_ports); !ports.ok())
     return ports;
@@ -299,6 +301,9 @@ Status settle_pulsar_settings(SessionOptions& options) {
   if (options.advertise.empty()) options.advertise = given(options, "advertisedAddress");
   settle_bind_address(options);
   const std::vector<pulsar::Listener> listeners = settle_listeners(options);
+  const bool needs_files = !options.cluster.security.tls() && options.tls.certificate_file.empty() &&
+                           std::ranges::any_of(listeners, &pulsar::Listener::tls);
+  if (Status files = needs_files ? check_tls_files(options) : ok_status(); !files.ok()) return files;
   settle_internal_listener(options, listeners);
   settle_tls(options, listeners);
   return settle_authentication(options);
@@ -317,7 +322,6 @@ StatusOr<bool> apply_pulsar_setting(SessionOptions& options, const std::string& 
   const std::string normal = def->type == "flag" ? absl::AsciiStrToLower(value) : value;
   if (const std::optional<std::string> warning = pulsar::setting_warning(*def, normal))
     options.cluster.warnings[key] = *warning;
-  // The other values are not kept, because some are passwords.
   if (!def->has_effect()) return true;
   StatusOr<bool> taken = cluster::take_file_config(options.cluster, key, normal);
   if (!taken.ok()) return taken;

@@ -17,4 +17,7 @@ StatusOr<bool> apply_pulsar_setting(SessionOptions& options, const std::string& 
 // URLs.
 Status settle_pulsar_settings(SessionOptions& options);
 
+// Returns the key that a value of --token-key is or names.
+StatusOr<std::string> read_token_key(const std::string& value);
+
 }  // namespace wt::harness

@@ -5,9 +5,9 @@
 
 #include "harness/core/simulation/controller_listeners.h"
 #include "harness/core/text/text.h"
-#include "harness/host/config/key_stores.h"
 #include "harness/host/config/listener_ports.h"
 #include "harness/host/config/pulsar_settings.h"
+#include "harness/host/config/security_settings.h"
 #include "harness/host/session/agent.h"
 #include "harness/host/system/file_sink.h"
 #include "harness/host/system/shared_clock.h"
@@ -33,7 +33,7 @@ void print_warning(const std::string& message) {
 Session::Session(SessionOptions options)
     : skipped_waits_(options),
       options_(prepared(std::move(options))),
-      simulated_(options_.cluster, options_.history) {
+      simulated_(simulated_options(options_), options_.history) {
   if (is_in_test_run() && options_.clock != ClockMode::virtual_time && !options_.resumed)
     skipped_waits_observation_ = skipped_waits_.observe(simulated_.kernel());
 }
@@ -45,7 +45,7 @@ Session::~Session() {
 StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
   if (!options.resumed) {
     if (Status settled = settle_pulsar_settings(options); !settled.ok()) return settled;
-    settle_key_stores(options);
+    if (Status settled = settle_security(options); !settled.ok()) return settled;
     // The fixtures pass the default on, so nothing tells it from a seed that was left out.
     const PauseLink* const pauses = options.clock == ClockMode::virtual_time ? nullptr : pauses_of_test_run();
     if (pauses != nullptr && options.cluster.seed == cluster::ClusterOptions().seed)
@@ -71,8 +71,10 @@ Status Session::begin() {
   RecorderOptions recorder;
   recorder.limit_bytes = options_.recording.limit_bytes;
   if (options_.recording.where == RecordingOptions::Where::memory) {
-    buffer_ = std::make_shared<MemorySink::Buffer>();
-    recorder_ = std::make_unique<Recorder>(std::make_unique<MemorySink>(buffer_), recorder);
+    constexpr std::size_t kMostInMemory_bytes = std::size_t{8} << 20;
+    // The files of a test run are in memory too, and its snapshots copy them.
+    buffer_ = std::make_shared<SpillingSink::Store>(is_in_test_run() ? SIZE_MAX : kMostInMemory_bytes);
+    recorder_ = std::make_unique<Recorder>(std::make_unique<SpillingSink>(buffer_), recorder);
   } else if (options_.recording.where == RecordingOptions::Where::file) {
     StatusOr<std::unique_ptr<FileSink>> file = FileSink::create(options_.recording.path);
     if (!file.ok()) return file.status();
@@ -200,8 +202,8 @@ std::uint64_t Session::trace_hash() {
 
 // --- recording ---
 
-Slice Session::recorded() const {
-  return buffer_ == nullptr || driver_->in_forked_child() ? Slice() : buffer_->copy();
+Slice Session::recorded(std::size_t most_bytes) const {
+  return buffer_ == nullptr || driver_->in_forked_child() ? Slice() : buffer_->copy(most_bytes);
 }
 
 Status Session::flush_recording() {

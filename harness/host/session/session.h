@@ -16,7 +16,7 @@
 #include "harness/host/gateway/driver.h"
 #include "harness/host/session/skipped_waits.h"
 #include "harness/host/session/tls_files.h"
-#include "harness/host/system/memory_sink.h"
+#include "harness/host/system/spilling_sink.h"
 
 namespace wt::harness {
 
@@ -63,8 +63,8 @@ class Session {
 
   // --- recording ---
   const RecordingOptions& recording() const noexcept { return options_.recording; }
-  // What there is so far of a recording in memory.
-  Slice recorded() const;
+  // What there is so far of a recording in memory. It may end early beyond `most_bytes`.
+  Slice recorded(std::size_t most_bytes = SIZE_MAX) const;
   Status flush_recording();
   // Completes the recording here; what happens later is not in it.
   Status stop_recording();
@@ -87,7 +87,7 @@ class Session {
   SessionOptions options_;
   SimulatedCluster simulated_;
   std::unique_ptr<Observation> skipped_waits_observation_;
-  std::shared_ptr<MemorySink::Buffer> buffer_;
+  std::shared_ptr<SpillingSink::Store> buffer_;
   std::unique_ptr<Recorder> recorder_;
   std::unique_ptr<TlsFiles> tls_files_;
   std::unique_ptr<Driver> driver_;

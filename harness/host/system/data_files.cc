@@ -12,6 +12,7 @@
 #include "harness/core/journal/text_file.h"
 #include "harness/host/system/bare_load_note.h"
 #include "harness/host/system/files.h"
+#include "harness/host/system/output_file.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
@@ -136,24 +137,17 @@ json::object write_dump(int descriptor, const std::string& name, const json::obj
   }
 }
 
-json::object DumpFile::write(const json::object& request, const ExecuteCommand& execute,
-                             const TransferProgress& progress) {
-  const StatusOr<int> descriptor = begin();
+json::object dump_to_file(const std::string& path, const json::object& request, const ExecuteCommand& execute,
+                          const TransferProgress& progress) {
+  const auto response_of = [](const Status& failed) {
+    return file_error("invalid_argument", std::string(message_of(failed)));
+  };
+  const StatusOr<std::unique_ptr<OutputFile>> file = OutputFile::open(path, FileKind::dump, Audience::owner);
+  const StatusOr<int> descriptor = file.ok() ? (*file)->begin() : file.status();
   if (!descriptor.ok()) return response_of(descriptor.status());
-  json::object response = write_dump(*descriptor, name(), request, execute, progress);
-  const Status ended = end(*descriptor, !response.contains("error"));
-  if (response.contains("error") && !kept_.empty())
-    return file_error("invalid_argument",
-                      error_message_in(response) + " The latest complete dump is in '" + kept_ + "'.");
+  json::object response = write_dump(*descriptor, (*file)->name(), request, execute, progress);
+  const Status ended = (*file)->end(*descriptor, !response.contains("error"));
   return ended.ok() ? response : response_of(ended);
-}
-
-Status DumpFile::failure(const std::string& reason) const {
-  return make_status(StatusCode::kInvalidArgument, "Cannot dump to '" + path_ + "': " + reason + ".");
-}
-
-json::object DumpFile::response_of(const Status& failed) {
-  return file_error("invalid_argument", std::string(message_of(failed)));
 }
 
 }  // namespace wt::harness

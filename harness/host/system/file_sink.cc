@@ -1,4 +1,5 @@
 #include "harness/host/system/file_sink.h"
+#include "harness/host/system/file_kind.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -13,7 +14,9 @@
 namespace wt::harness {
 
 StatusOr<std::unique_ptr<FileSink>> FileSink::create(const std::string& path) {
-  // Passwords can be in it.
+  if (const Status allowed = check_replacement(path, FileKind::recording); !allowed.ok())
+    return make_status(StatusCode::kUnavailable,
+                       "cannot record to " + path + ": " + std::string(message_of(allowed)));
   const int descriptor = open_own([&path] { return open_file(path, O_RDWR | O_CREAT); });
   if (descriptor < 0) {
     return make_status(StatusCode::kUnavailable, "cannot create " + path + ": " + std::strerror(errno));
@@ -24,11 +27,14 @@ StatusOr<std::unique_ptr<FileSink>> FileSink::create(const std::string& path) {
   if (!try_lock_file(descriptor)) {
     return make_status(StatusCode::kUnavailable, "cannot record to " + path + ": another run is writing it");
   }
-  if (::ftruncate(descriptor, 0) != 0) {
-    return make_status(StatusCode::kUnavailable, "cannot empty " + path + ": " + std::strerror(errno));
-  }
   sink->regular_ = true;
   return sink;
+}
+
+Status FileSink::empty_once() {
+  if (!regular_ || is_emptied_) return ok_status();
+  is_emptied_ = ::ftruncate(descriptor_, 0) == 0;
+  return is_emptied_ ? ok_status() : failed(errno);
 }
 
 Status FileSink::failed(int error) const {

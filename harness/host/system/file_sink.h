@@ -14,7 +14,8 @@ namespace wt::harness {
 
 class FileSink final : public JournalSink {
  public:
-  // Creates or empties the file, for its owner only. Unavailable also while another run writes to it.
+  // Creates the file, for its owner only. Unavailable also while another run writes to it. An earlier
+  // recording stays until the first write, so that a start that fails does not cost it.
   static StatusOr<std::unique_ptr<FileSink>> create(const std::string& path);
   FileSink(const FileSink&) = delete;
   FileSink& operator=(const FileSink&) = delete;
@@ -24,6 +25,7 @@ class FileSink final : public JournalSink {
 
  private:
   FileSink(int descriptor, std::string path) : descriptor_(descriptor), path_(std::move(path)) {}
+  Status empty_once();
   // Zero, or the error.
   int map_next();
   void unmap() noexcept;
@@ -33,6 +35,7 @@ class FileSink final : public JournalSink {
   int descriptor_;
   std::string path_;
   bool regular_ = false;  // else a device or a pipe, which cannot be mapped
+  bool is_emptied_ = false;
   std::uint8_t* window_ = nullptr;
   std::size_t window_bytes_ = 0;
   std::size_t used_bytes_ = 0;      // of the window

@@ -1,5 +1,6 @@
 #include "harness/host/system/files.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,6 +11,11 @@ namespace wt::harness {
 
 bool close_file(int descriptor) {
   return ::close(descriptor) == 0;
+}
+
+std::int64_t size_of_file(int descriptor) {
+  struct stat status = {};
+  return ::fstat(descriptor, &status) == 0 ? status.st_size : -1;
 }
 
 bool write_to_file(int descriptor, std::string_view bytes) {

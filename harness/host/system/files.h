@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -16,6 +17,7 @@ int open_file(const std::string& path, int flags);
 // Returns a descriptor that only occupies its number.
 int open_placeholder();
 bool close_file(int descriptor);
+std::int64_t size_of_file(int descriptor);
 bool write_to_file(int descriptor, std::string_view bytes);
 
 // These replace the XXXXXX before the last `suffix_bytes` of the pattern, so that the name is new.

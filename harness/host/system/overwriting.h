@@ -2,7 +2,7 @@
 //
 // The new contents are first written behind the old ones, and then moved to the front. Meanwhile the file
 // ends in a trailer that says where its whole contents are, so neither a crash nor a full disk costs them.
-// packages/node/wasm/data_file.js does the same.
+// packages/node/wasm/output_file.js does the same.
 #pragma once
 
 namespace wt::harness {

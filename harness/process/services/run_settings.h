@@ -24,8 +24,8 @@ struct RealTimeLimit {
   std::function<bool()> is_interrupted{};
 };
 
-// How explore keeps the machine's files from its processes. Only an isolated campaign has one, because a
-// function may read what they write. All paths are canonical.
+// How a search keeps the machine's files from its processes. A campaign that is not isolated has none.
+// All paths are canonical.
 struct Sandbox {
   std::string search_folder{};  // All runs and jobs of the search share it.
   std::string working_folder{};

@@ -32,6 +32,7 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
                         : " If it only needs longer, raise --spin-limit.";
     case Remedy::outside_path:
       if (is_test) return " If the real one may be changed, leave out --isolated.";
+      if (is_library) return " If the real one may be changed, set Campaign::isolated to false.";
       return " If the real one may be changed, name it with --outside-path.";
     case Remedy::memory_limit:
       return is_library ? " Look for a leak, or raise memory_limit_bytes."
@@ -49,7 +50,8 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
 }
 
 std::string Problem::text(FrontEnd front_end) const {
-  return what + advice_for(remedy, front_end);
+  const bool may_leave = front_end == FrontEnd::command_line && remedy == Remedy::other_feature;
+  return what + advice_for(remedy, front_end) + (may_leave ? " For a check, see --outside-check." : "");
 }
 
 Problem describe_problem(const ShimProblem& problem, const std::string& text) {

@@ -167,8 +167,6 @@ Service& Supervisor::add(ServiceSpec spec) {
     if (other.spec.launch.name == launch.name) fs::remove_all(other.folder);
   }
   for (const std::int64_t port : spec.outside_ports) {
-    if (settings_.sandbox.is_isolated)
-      throw Problem{"process.start", "cannot have outside_ports, because its campaign is isolated."};
     if (network_.is_of_cluster(port))
       throw Problem{"process.start",
                     absl::StrCat("cannot have the cluster's port ", port, " in outside_ports.")};

@@ -1,5 +1,8 @@
 #include "harness/replay/convert/transcript.h"
 
+#include "harness/core/secrets/logins.h"
+#include "harness/core/secrets/names.h"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/numbers.h>
@@ -72,10 +75,14 @@ void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
   if (const std::string date = date_text(options.epoch_ns);
       options.epoch_ns != kDefaultEpoch_ns && parse_date(date).ok())
     out.cluster["date"] = date;
-  const std::set<std::string> implied = {"epoch_ns",   "pulsar",   "registry",
-                                         "cluster_id", "warnings", "static_configs"};
+  const std::set<std::string> implied = {"epoch_ns", "pulsar",         "registry",         "cluster_id",
+                                         "warnings", "static_configs", "scram_credentials"};
   const json::object recorded = cluster::parse_answer(cluster::to_json(options));
-  json::object configs = recorded.at("static_configs").as_object();
+  // The recording of an earlier release has its secrets.
+  json::object configs;
+  for (const auto& [name, value] : secrets::with_stand_ins(options).static_configs) {
+    if (!value.empty() || !secrets::is_secret_name(name)) configs[name] = value;
+  }
   std::vector<std::string> missing;
   for (const auto& option : recorded) {
     const std::string name(cluster::key_of(option));

@@ -18,6 +18,7 @@
 #include "harness/core/diagnosis/diagnosis.h"
 #include "harness/core/journal/json_access.h"
 #include "harness/core/runner/waiting_report.h"
+#include "harness/core/secrets/logins.h"
 #include "harness/core/simulation/check_names.h"
 #include "harness/core/simulation/rule_request.h"
 #include "harness/core/text/text.h"
@@ -576,7 +577,7 @@ class Player {
 }  // namespace
 
 cluster::ClusterOptions simulated_options(const Scenario& scenario) {
-  cluster::ClusterOptions options = scenario.options;
+  cluster::ClusterOptions options = secrets::with_stand_ins(scenario.options);
   for (const Step& step : scenario.steps) {
     options.pulsar = options.pulsar || (step.has(Trait::needs_pulsar) && !options.replicated) ||
                      step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer") ||

@@ -9,7 +9,8 @@
  *   requiresCertificate: boolean, names: string[], protocols: string[], cipherSuites: string[]}} TlsSettings
  * @typedef {{event: 'listen', listeners: (Address & {tls: boolean, mayMove: boolean})[], control: Address,
  *   tls: TlsSettings | null, maxConnections: number, exitWithParent: boolean}} Listen
- * @typedef {{event: 'ready', line: string, privateLine: string, readyFile: string, command: string[]}} Ready
+ * @typedef {{event: 'ready', line: string, privateLine: string, keepsData: boolean, command: string[]}} Ready
+ * @typedef {{event: 'failed'}} Failed The file of --data cannot be written, so the host must call stop().
  * @typedef {{event: 'exit', code: number}} Exit
  * @typedef {{status: number, headers: Record<string, string>, body: Uint8Array}} HttpResponse
  *
@@ -20,10 +21,11 @@
  * @property {(descriptor: number, bytes: Uint8Array) => number} write
  * @property {(descriptor: number) => void} close
  *
- * @typedef {object} DataFile This is the file of --data. Its functions throw like those of Files.
- * @property {(path: string) => boolean} claim
- * @property {() => number} begin
+ * @typedef {object} OutputFile It is replaced as a whole. Its functions throw like those of Files.
+ * @property {(mode: number) => number} begin
  * @property {(descriptor: number, isComplete: boolean) => void} end
+ * @property {() => number} openEnd
+ * @property {() => void} release
  *
  * @typedef {object} Network
  * @property {(listener: number, isListening: boolean) => void} setListening
@@ -31,12 +33,12 @@
  * @property {(socket: number, isPaused: boolean) => void} setPaused
  *
  * @typedef {object} System
- * @property {(event: Listen | Ready | Exit) => void} onEvent
+ * @property {(event: Listen | Ready | Failed | Exit) => void} onEvent
  * @property {(descriptor: number, bytes: Uint8Array) => void} print
  * @property {(work: () => void) => void} defer It runs the work once the events that have arrived are handled.
  * @property {(ms: number) => void} [sleep] It blocks the thread. Without it, the module spins while it starts.
  * @property {Files} files
- * @property {DataFile} [dataFile]
+ * @property {(path: string) => OutputFile | undefined} [claimOutput] It returns nothing for a pipe or a device.
  * @property {(scheme: number, digest: number, pem: string, data: Uint8Array, signature: Uint8Array) => boolean} verify
  * @property {(key: Uint8Array, isPem: boolean) => number} keyType It returns a KeyType of harness/host/config/key_types.h.
  */
@@ -247,6 +249,8 @@ class Engine {
   #hostImports() {
     const system = this.#system;
     const [bytes, text] = [this.#bytes, this.#text];
+    /** @type {OutputFile[]} */
+    const outputs = [];
     return {
       monotonic_ms: () => performance.now(),
       unix_ms: () => Date.now(),
@@ -269,9 +273,14 @@ class Engine {
         const {mode, size: length, dev = 0, ino = 0} = system.files.stat(at === 0 ? descriptor : text(at, size));
         [mode, length, dev, ino].forEach((field, i) => this.#view().setFloat64(out + 8 * i, field, true));
       }),
-      claim_data_file: (at, size) => resultOrErrno(() => Number(system.dataFile?.claim(text(at, size)) ?? false)),
-      begin_data_file: () => resultOrErrno(() => system.dataFile?.begin()),
-      end_data_file: (descriptor, isComplete) => resultOrErrno(() => system.dataFile?.end(descriptor, isComplete !== 0)),
+      claim_output: (at, size) => resultOrErrno(() => {
+        const output = system.claimOutput?.(text(at, size));
+        return output ? outputs.push(output) : 0;
+      }),
+      begin_output: (output, mode) => resultOrErrno(() => outputs[output - 1].begin(mode)),
+      end_output: (output, descriptor, isComplete) => resultOrErrno(() => outputs[output - 1].end(descriptor, isComplete !== 0)),
+      open_output_end: output => resultOrErrno(() => outputs[output - 1].openEnd()),
+      release_output: output => resultOrErrno(() => outputs[output - 1].release()),
       verify_signature: (scheme, digest, pem, pemSize, data, dataSize, signature, signatureSize) =>
         system.verify(scheme, digest, text(pem, pemSize), bytes(data, dataSize), bytes(signature, signatureSize)),
       key_type: (at, size, isPem) => system.keyType(bytes(at, size), isPem !== 0),

@@ -61,8 +61,11 @@ class Locks {
     return fs.openSync(path, 'w', mode);
   }
 
-  release() {
-    for (const lock of this.#held.splice(0)) fs.rmSync(lock, {force: true});
+  /** @param {string} [target] Without it, all locks go. */
+  release(target) {
+    const going = this.#held.filter(lock => !target || lock === `${target}.wavetank-lock`);
+    this.#held = this.#held.filter(lock => !going.includes(lock));
+    for (const lock of going) fs.rmSync(lock, {force: true});
   }
 }
 

@@ -7,7 +7,7 @@ if (parseInt(process.versions.node) < OLDEST_NODE) {
   console.error(`wavetank: The WebAssembly module needs Node ${OLDEST_NODE} or later, and this is Node ${process.versions.node}.`);
   process.exit(1);
 }
-const {fstatSync, renameSync, writeFileSync} = require('node:fs');
+const {fstatSync} = require('node:fs');
 const {Run} = require('./host.js');
 
 const EXIT_DAMAGED = 4;
@@ -66,14 +66,7 @@ function watchForEnd(exitsWithParent) {
 }
 
 /** @param {import('./engine.js').Ready} ready */
-function announce({line, privateLine, readyFile, command}) {
-  try {
-    // Whoever waits for the file never reads half of it.
-    if (readyFile) writeFileSync(`${readyFile}.new`, `${line}\n`);
-    if (readyFile) renameSync(`${readyFile}.new`, readyFile);
-  } catch {
-    return fail(`Cannot write the file '${readyFile}'.`, 1);
-  }
+function announce({line, privateLine, command}) {
   if (command.length > 0) return startCommand(command, JSON.parse(line));
   process.stdout.write(`${isReadByFixture() ? privateLine : line}\n`);
 }

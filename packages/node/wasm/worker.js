@@ -4,9 +4,9 @@ const fs = require('node:fs');
 const {isIPv4} = require('node:net');
 const {setImmediate: nextTurn} = require('node:timers/promises');
 const {parentPort, workerData} = require('node:worker_threads');
-const {DataFile} = require('./data_file.js');
 const {Engine} = require('./engine.js');
 const {Locks} = require('./locks.js');
+const {OutputFile} = require('./output_file.js');
 const {Sockets, listen} = require('./sockets.js');
 
 const EXIT_USAGE = 2;
@@ -17,8 +17,14 @@ const hasEnded = workerData;
 /** @type {import('./tls.js').TlsEdge | undefined} */
 let tlsEdge;
 let isStarted = false;
+let keepsData = false;
 const locks = new Locks();
-const dataFile = new DataFile(locks, warn);
+
+/** @param {string} path */
+function claimOutput(path) {
+  const target = locks.take(path);
+  return target ? new OutputFile(target, locks, warn) : undefined;
+}
 
 /** @type {import('./engine.js').System['verify']} The numbers are those of sim/formats/crypto/crypto.h. */
 function verify(scheme, digest, pem, data, signature) {
@@ -64,7 +70,7 @@ function stat(file) {
 }
 
 const engine = new Engine({
-  print, verify, keyType, dataFile, defer: setImmediate,
+  print, verify, keyType, claimOutput, defer: setImmediate,
   sleep: ms => { Atomics.wait(hasEnded, 0, 0, ms); },
   // Node closes a worker's files and sockets when the worker ends.
   files: {
@@ -75,6 +81,8 @@ const engine = new Engine({
     close: fs.closeSync,
   },
   onEvent(event) {
+    if (event.event === 'failed') return void setImmediate(() => engine.stop());
+    if (event.event === 'ready') keepsData = event.keepsData;
     // The ready line promises open ports.
     if (event.event === 'ready') sockets.settled.then(() => parent.postMessage(event));
     else parent.postMessage(event);
@@ -136,7 +144,7 @@ async function readLastInput() {
 /** @param {boolean} hasCommandExited */
 async function stop(hasCommandExited) {
   if (!isStarted) return engine.exit(0);
-  if (hasCommandExited || dataFile.isClaimed) await readLastInput();
+  if (hasCommandExited || keepsData) await readLastInput();
   engine.stop();
 }
 

@@ -59,15 +59,18 @@ Status BareJson::check(const json::value& value, std::int64_t line, bool is_item
         has_type_field(*fields, "record") || (has_all_fields(*fields, {"partition", "offset"}) &&
                                               (fields->contains("value") || fields->contains("payload")));
     if (may_be_record && doubt_.empty())
-      doubt_ = absl::StrCat("line ", line, " looks like a whole record. ", kRecordAdvice);
+      doubt_ = absl::StrCat("line ", line, ": The value looks like a whole record. ", kRecordAdvice,
+                            kWholeValuesAdvice);
   }
   if (fields != nullptr && doubt_.empty() && looks_like_record(*fields))
-    doubt_ = absl::StrCat("line ", line, " looks like a whole record.", kRecordForm);
+    doubt_ = absl::StrCat("line ", line, ": The value looks like a whole record.", kRecordForm,
+                          kWholeValuesAdvice);
   if (fields != nullptr && has_type_field(*fields, HeaderLine::kType))
     return make_status(StatusCode::kInvalidArgument, absl::StrCat("The file is a dump. ", kRecordAdvice));
   if (arrays > 1 && doubt_.empty()) {
-    doubt_ = absl::StrCat("line ", line, " is in a second array, and arrays stand for their items. ",
-                          "To load whole arrays, put one more around them all.");
+    doubt_ =
+        absl::StrCat("line ", line, ": The value is in a second array, and arrays stand for their items. ",
+                     "To load whole arrays, put one more around them all.");
   }
   return ok_status();
 }
@@ -93,7 +96,9 @@ Status BareJson::finish() {
                                   kKeyAdvice));
   }
   if (doubt_.empty())
-    doubt_ = absl::StrCat("each line has two, like a key and a value of the console consumer.", kKeyAdvice);
+    doubt_ = absl::StrCat("line ", first_line_,
+                          ": Each line has two values, like a key and a value of the console consumer.",
+                          kKeyAdvice, kWholeValuesAdvice);
   return ok_status();
 }
 

@@ -115,7 +115,10 @@ bool looks_like_comment(std::string_view line) {
 }
 
 void BareLines::suspect(std::int64_t number, std::string_view what) {
-  if (doubt_.empty()) doubt_ = absl::StrCat("line ", number, " ", std::string(what));
+  if (!doubt_.empty()) return;
+  doubt_ =
+      absl::StrCat("line ", number, ": The line ", std::string(what),
+                   ". For keys, pass --key-separator, or load the output of kcat -J.", kWholeValuesAdvice);
 }
 
 Status BareLines::check(std::string_view line, std::int64_t number) {

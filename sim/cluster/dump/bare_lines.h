@@ -11,6 +11,8 @@ namespace wt::cluster::dump {
 
 inline constexpr const char* kKeyAdvice =
     " A file of bare values has no keys. Pass --key-separator, or export whole records with kcat -J.";
+inline constexpr const char* kWholeValuesAdvice =
+    " To load the values as they are, write them as a JSON array of strings.";
 inline constexpr const char* kRecordForm =
     R"( Records are loaded without TOPIC=, from objects such as {"topic":"orders","key":"a","value":"b"}.)";
 
@@ -24,7 +26,7 @@ class BareLines {
  public:
   // Refuses a line that is certainly not one value.
   Status check(std::string_view line, std::int64_t number);
-  // Says why the lines may not be what their author meant. It is empty if nothing suggests that.
+  // Names the first line that can be read in two ways, and the cause. It is empty if there is none.
   const std::string& doubt() const noexcept { return doubt_; }
 
  private:

@@ -9,6 +9,7 @@
 #include "sim/cluster/dump/metadata.h"
 #include "sim/cluster/dump/registry_lines.h"
 #include "sim/cluster/dump/restart.h"
+#include "sim/cluster/events.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
 #include "sim/controller/names.h"
@@ -154,15 +155,6 @@ void Dumper::count_decided_commits() {
   }
 }
 
-void Dumper::append_topic(const controller::MetadataImage& image, const controller::TopicState& topic) {
-  TopicIdLine named{topic_line(image, topic), topic.topic_id.text()};
-  if (includes(topic.name)) {
-    append_line(text_, std::exchange<TopicLine>(named, TopicLine()));
-    named.topic = topic.name;
-  }
-  if (options_.is_for_restart) append_line(text_, named);
-}
-
 void Dumper::append_end() {
   EndLine end;
   if (options_.is_for_restart)
@@ -171,9 +163,10 @@ void Dumper::append_end() {
 }
 
 void Dumper::begin() {
-  append_line(text_, HeaderLine());
+  if (options_.is_for_restart) observe(cluster_.kernel(), events::SaveStart{});
+  append_line(text_, HeaderLine{options_.is_for_restart ? kSavedFormatVersion : kFormatVersion});
   if (options_.is_for_restart) append_line(text_, cluster_line(cluster_, options_.is_shut_down));
-  append_metadata_lines(text_, cluster_, notes_);
+  append_metadata_lines(text_, cluster_, options_.is_for_restart, notes_);
   append_registry_lines(text_, cluster_);
   const controller::ImagePtr image = cluster_.image();
   bool has_compacted_copy = false;
@@ -181,7 +174,11 @@ void Dumper::begin() {
   image->for_each_topic([&](const controller::TopicState& topic) {
     if (!includes(topic.name) && !options_.is_for_restart) return;
     topic_ids.insert(topic.topic_id);
-    append_topic(*image, topic);
+    if (options_.is_for_restart) {
+      append_saved_topic(text_, *image, topic);
+    } else {
+      append_line(text_, topic_line(*image, topic));
+    }
     for (std::int32_t index = 0; index < topic.partition_count(); ++index)
       add_log(topic, index, has_compacted_copy);
   });

@@ -55,7 +55,6 @@ class Dumper : public std::enable_shared_from_this<Dumper> {
   bool is_ready(Steps& steps) const;
   std::size_t page_bytes() const;
   void begin();
-  void append_topic(const controller::MetadataImage& image, const controller::TopicState& topic);
   void count_decided_commits();
   void append_end();
   void add_log(const controller::TopicState& topic, std::int32_t index, bool& has_compacted_copy);

@@ -104,6 +104,22 @@ void LogLine::describe(Table& table) {
   add_field(table, "cursors", cursors);
 }
 
+void QuotaLine::describe(Table& table) {
+  add_field(table, "entity", entity);
+  add_field(table, "defaults", defaults);
+  add_name(table, "key", key);
+  add_name(table, "value_bits", value_bits);
+}
+
+void ScramUserLine::describe(Table& table) {
+  add_name(table, "user", user);
+  add_field(table, "mechanism", mechanism).required().between(1, 2);
+  add_field(table, "iterations", iterations).required();
+  add_field(table, "salt_base64", salt_base64).required();
+  add_name(table, "stored_key_base64", stored_key_base64);
+  add_name(table, "server_key_base64", server_key_base64);
+}
+
 void SchemaMetadata::describe(Table& table) {
   add_field(table, "tags", tags);
   add_field(table, "properties", properties);

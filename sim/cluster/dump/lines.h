@@ -14,6 +14,8 @@
 namespace wt::cluster::dump {
 
 inline constexpr std::int64_t kFormatVersion = 2;
+// Only a file of `serve --data` has lines that the readers of version 2 lack.
+inline constexpr std::int64_t kSavedFormatVersion = 3;
 inline constexpr std::int64_t kMaxLeaderEpoch = 2'000'000'000;
 // A log has no holes, so a gap of 2^31 offsets costs one entry. This bounds their number.
 inline constexpr std::int64_t kMaxOffset = std::int64_t{1} << 42;
@@ -135,6 +137,26 @@ struct LogLine : PartitionLine {
   std::optional<std::int64_t> start_entry_id;
   std::optional<std::int64_t> end_entry_id;
   Settings cursors;  // The records of the subscriptions by name, in base64.
+  void describe(Table& table);
+};
+
+struct QuotaLine {
+  static constexpr std::string_view kType = "quota";
+  Settings entity;  // The names by type. The default of a type has no name, and is in `defaults`.
+  std::vector<std::string> defaults;
+  std::string key;
+  std::string value_bits;  // The protocol's double, as a decimal number of its 64 bits.
+  void describe(Table& table);
+};
+
+struct ScramUserLine {
+  static constexpr std::string_view kType = "scram_user";
+  std::string user;
+  std::int32_t mechanism = 0;
+  std::int32_t iterations = 0;
+  std::string salt_base64;
+  std::string stored_key_base64;
+  std::string server_key_base64;
   void describe(Table& table);
 };
 

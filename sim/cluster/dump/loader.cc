@@ -169,7 +169,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
     counts_.schemas = std::ssize(contents_.schemas);
     for (const auto& [topic, lines] : contents_.pulsar_schemas) counts_.schemas += std::ssize(lines);
     if (status.ok() && options_.shifts_timestamps) status = shift_timestamps();
-    if (status.ok()) status = warn_of_contents(cluster_, *metadata_.image, subjects, contents_);
+    if (status.ok()) status = warn_of_contents(cluster_, subjects, contents_);
     return status.ok() ? warn_of_retention() : status;
   }
 
@@ -202,7 +202,9 @@ class Loader : public std::enable_shared_from_this<Loader> {
               .segments;
       broker::limit_kept(cluster_.options().kept_bytes, limits);
       if (!limits.deletable) continue;
-      if (limits.retention_ms >= 0 && log.times() && now_ms - log.times()->oldest_ms > limits.retention_ms)
+      // Any other load counts retention from now.
+      if (contents_.restart == Restart::whole && limits.retention_ms >= 0 && log.times() &&
+          now_ms - log.times()->oldest_ms > limits.retention_ms)
         too_old.insert(name.first);
       if (limits.retention_bytes >= 0 && log.size_bytes() > limits.retention_bytes)
         too_large.insert(name.first);
@@ -219,10 +221,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
       return ok_status();
     };
     Status status =
-        warn_about("load.retention.ms", too_old,
-                   options_.shifts_timestamps || restarts()
-                       ? "they are older than retention.ms. Set that to -1."
-                       : "they are older than retention.ms. Set that to -1, or shift the timestamps.");
+        warn_about("load.retention.ms", too_old, "they are older than retention.ms. Set that to -1.");
     status.Update(
         warn_about("load.retention.bytes", too_large, "they exceed retention.bytes or --keep-bytes."));
     return status;

@@ -169,6 +169,8 @@ Task<Status> load_log(Cluster& cluster, const PartitionName& name, StagedLog& lo
   if (log.has_offsets()) append_gap(entries, former_end, log.first_offset());
   for (formats::Entry& entry : std::exchange(log.entries(), {})) {
     if (!log.has_offsets()) entry.header.base_offset += former_end;
+    if (entry.header.leader_epoch == formats::kNoLeaderEpoch)
+      entry.header.is_loaded = !cluster.options().loads_as_recorded;
     entries.push_back(std::move(entry));
   }
   Status status = co_await append_entries(*partition, entries);

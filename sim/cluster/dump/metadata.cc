@@ -8,6 +8,7 @@
 #include "sim/cluster/commands/controller_errors.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/dump/seeds.h"
+#include "sim/cluster/dump/user_lines.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
@@ -161,6 +162,8 @@ class MetadataPlanner {
     }
     plan_topics();
     plan_acls();
+    for (const auto& [number, line] : contents_.quotas) add_read(quota_request(line), number);
+    for (const auto& [number, line] : contents_.scram_users) add_read(scram_request(line), number);
     if (!status_.ok()) return status_;
     return std::move(plan_);
   }
@@ -180,6 +183,12 @@ class MetadataPlanner {
     if (planner.records().empty()) return;
     plan_.image = planner.take_image();
     plan_.changes.push_back({std::move(request), std::move(lines)});
+  }
+
+  template <class Request>
+  void add_read(std::optional<Request> request, std::int64_t line) {
+    if (!request) return status_.Update(refuse_line(line, "The line is not as the cluster has saved it."));
+    add(*std::move(request), {line});
   }
 
   void warn_about(std::int64_t line, std::string_view name, const std::string& sentence) {
@@ -362,7 +371,8 @@ Task<Status> send_change(broker::Broker& broker, const MetadataChange& change) {
                     change.request);
 }
 
-void append_metadata_lines(std::string& text, const Cluster& cluster, std::vector<std::string>& notes) {
+void append_metadata_lines(std::string& text, const Cluster& cluster, bool is_for_restart,
+                           std::vector<std::string>& notes) {
   const controller::ImagePtr image = cluster.image();
   append_config_lines(text, cluster, notes);
   append_policy_lines(text, *image);
@@ -374,6 +384,7 @@ void append_metadata_lines(std::string& text, const Cluster& cluster, std::vecto
                 acl.entry.principal, acl.entry.host, std::string(controller::acl_name(acl.entry.operation)),
                 acl.entry.permission == controller::AclPermission::allow ? "Allow" : "Deny"});
   }
+  if (is_for_restart) return append_user_lines(text, cluster);
   if (!image->quotas().empty()) notes.emplace_back("Client quotas are left out.");
   const auto is_added = [&cluster](const auto& credential) {
     return !cluster.options().security.users.contains(credential.first.first);

@@ -18,7 +18,8 @@ namespace wt::cluster::dump {
 struct MetadataChange {
   std::variant<controller::AlterPolicies, controller::IncrementalAlterConfigs, controller::DeleteTopics,
                controller::CreateTopics, controller::CreatePartitions, controller::AlterTopicProperties,
-               controller::CreateAcls, controller::RestoreTopic, controller::RaiseCounters>
+               controller::CreateAcls, controller::RestoreTopic, controller::RaiseCounters,
+               controller::AlterClientQuotas, controller::AlterUserScram>
       request;
   std::vector<std::int64_t> lines;
 };
@@ -36,7 +37,8 @@ StatusOr<MetadataPlan> plan_metadata(Cluster& cluster, const Contents& contents,
 Task<Status> send_change(broker::Broker& broker, const MetadataChange& change);
 
 // Appends everything but topics. `notes` gets a sentence about each kind of metadata that is left out.
-void append_metadata_lines(std::string& text, const Cluster& cluster, std::vector<std::string>& notes);
+void append_metadata_lines(std::string& text, const Cluster& cluster, bool is_for_restart,
+                           std::vector<std::string>& notes);
 TopicLine topic_line(const controller::MetadataImage& image, const controller::TopicState& topic);
 
 }  // namespace wt::cluster::dump

@@ -36,27 +36,30 @@ bool has_position_of_go_tool(const json::object& fields) {
   return fields.contains("partition") && fields.contains("offset") && fields.contains("timestamp");
 }
 
-void note_replaced_bytes(const RecordLine& line, Contents& contents) {
-  const formats::NewRecord& record = line.record;
+constexpr const char* kExactAdvice = " Export the records with kcat -J.";
+
+// Most exporters print U+FFFD for bytes that are not UTF-8. Returns a sentence if the record has that.
+std::string doubt_about_bytes(const formats::NewRecord& record) {
   const auto is_replaced = [](const std::optional<std::string_view>& bytes) {
     return bytes && bytes->find("\xEF\xBF\xBD") != std::string_view::npos;
   };
-  if (is_replaced(record.key) || is_replaced(record.value) ||
-      std::ranges::any_of(record.headers, is_replaced, [](const auto& header) { return header.second; }))
-    contents.with_replaced_bytes.emplace(line.topic);
+  if (!is_replaced(record.key) && !is_replaced(record.value) &&
+      std::ranges::none_of(record.headers, is_replaced, [](const auto& header) { return header.second; }))
+    return "";
+  return absl::StrCat("The record has U+FFFD, which its exporter prints for bytes that are not UTF-8.",
+                      kExactAdvice);
 }
 
-// rpk and kaf print bytes as Go's strings, which cannot be null and get U+FFFD for what is not UTF-8.
-void interpret_go_strings(const json::object& fields, RecordLine& line, Contents& contents) {
-  formats::NewRecord& record = line.record;
-  note_replaced_bytes(line, contents);
+// rpk and kaf print bytes as Go's strings, which cannot be null. Returns a sentence if that has lost
+// something.
+std::string interpret_go_strings(const json::object& fields, formats::NewRecord& record) {
   // Where kaf prints an empty string, rpk leaves the field out.
-  if (!fields.contains("payload") || !fields.at("timestamp").is_string()) return;
-  if (record.key && record.key->empty()) record.key.reset();
-  if (record.value && record.value->empty()) {
-    record.value.reset();
-    contents.with_assumed_tombstones.emplace(line.topic);
-  }
+  const bool is_of_kaf = fields.contains("payload") && fields.at("timestamp").is_string();
+  if (is_of_kaf && record.key && record.key->empty()) record.key.reset();
+  if (!is_of_kaf || !record.value || !record.value->empty()) return doubt_about_bytes(record);
+  record.value.reset();
+  return absl::StrCat("The payload is empty, which kaf also prints for a tombstone. For that, write null.",
+                      kExactAdvice);
 }
 
 bool is_kafka_ui_event(std::string_view line) {
@@ -72,6 +75,7 @@ bool is_kafka_ui_event(std::string_view line) {
 Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOptions& options)
     : now_ms_(now_ms),
       limits_(limits),
+      is_as_recorded_(options.is_as_recorded),
       topic_(options.topic),
       key_separator_(options.key_separator),
       has_topic_(options.has_topic),
@@ -82,7 +86,8 @@ Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOpti
 
 Status Parser::take(std::string_view bytes, bool is_last) {
   taken_bytes_ += static_cast<std::int64_t>(bytes.size());
-  if (taken_bytes_ > limits_.file_bytes)
+  // The changes behind a save have records that are gone again, and `serve --data` bounds them.
+  if (taken_bytes_ > limits_.file_bytes && !(restores() && is_behind_save()))
     return bad_line("it is larger than the limit of " + size_text(limits_.file_bytes) + ".");
   if (Status taken = take_text(decoder_.decode(bytes, is_last)); !taken.ok()) return taken;
   if (!decoder_.status().ok()) {
@@ -118,10 +123,16 @@ Status Parser::take_text(std::string_view text) {
 
 Status Parser::take_line(std::string_view line) {
   line_number_ = ++lines_;
+  if (is_behind_save() && line.starts_with(kStartOfChange)) return take_change(line);
   // Files that were concatenated have a mark at the beginning of each.
   if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());
   const std::size_t first = line.find_first_not_of(" \t");
   const bool is_blank = first == std::string_view::npos;
+  if (topic_ && !is_as_recorded_ && !is_json_ && !is_blank && descriptions_ == 0 && !capture_) {
+    capture_ = ConsoleCapture::of(line, key_separator_);
+    if (capture_) is_export_ = true;
+  }
+  if (capture_) return line.empty() ? ok_status() : take_captured(line);
   if (key_separator_ && (!is_blank || line.find(*key_separator_) != std::string_view::npos))
     return take_keyed_line(line);
   if (is_blank) return ok_status();
@@ -139,7 +150,7 @@ Status Parser::take_line(std::string_view line) {
   }
   if (!*is_json_) {
     if (Status checked = bare_lines_.check(line, lines_); !checked.ok()) return checked;
-    if (!bare_lines_.doubt().empty()) contents_.doubted_lines.try_emplace(*topic_, bare_lines_.doubt());
+    if (!bare_lines_.doubt().empty() && !is_as_recorded_) return bad_line(bare_lines_.doubt());
     const Status taken = take_bare(line);
     return taken.ok() ? taken : refuse_line(lines_, message_of(taken));
   }
@@ -172,6 +183,27 @@ Status Parser::take_value(const json::value& value, std::string_view text) {
   return taken;
 }
 
+Status Parser::refuse_doubt(const std::string& sentence) const {
+  return sentence.empty() || is_as_recorded_ ? ok_status() : bad_line(sentence);
+}
+
+Status Parser::take_change(std::string_view line) {
+  if (restores()) return is_verified_ ? saved_.take_change(lines_, line) : edited_file();
+  if (!ends_changes(line)) return ok_status();
+  return refuse_line(
+      lines_,
+      "The file has changes since its last save, which only the cluster that wrote them can read. "
+      "Start that with the unedited file as --data and stop it, or dump it while it runs.");
+}
+
+Status Parser::take_captured(std::string_view line) {
+  Status status = capture_->read(line, lines_, record_);
+  record_.topic = *topic_;
+  if (status.ok()) status = refuse_doubt(doubt_about_bytes(record_.record));
+  if (status.ok()) status = take_record(false);
+  return status.ok() ? status : refuse_line(lines_, message_of(status));
+}
+
 // As for the console producer, the key ends at the first separator, and nothing is trimmed or unquoted.
 Status Parser::take_keyed_line(std::string_view line) {
   const std::size_t end = line.find(*key_separator_);
@@ -200,8 +232,8 @@ Status Parser::take_exported(const json::value& value, std::string_view text) {
   const std::string own_text = json::serialize(*fields);
   if (Status read = read_record_line(*fields, own_text, record_); !read.ok()) return read;
   for (const std::string_view name : record_.ignored_fields) ignore_field(name);
-  note_replaced_bytes(record_, contents_);
-  return take_record(false);
+  const Status exact = refuse_doubt(doubt_about_bytes(record_.record));
+  return exact.ok() ? take_record(false) : exact;
 }
 
 void Parser::ignore_field(std::string_view name) {
@@ -251,8 +283,8 @@ Status Parser::take_foreign(std::string_view text, const json::object& fields) {
   }
   if (Status read = read_record_line(fields, text, record_); !read.ok()) return read;
   for (const std::string_view name : record_.ignored_fields) ignore_field(name);
-  if (is_of_go_tool) interpret_go_strings(fields, record_, contents_);
-  return take_record(version_ == 1 && fields.contains("payload"));
+  const Status exact = refuse_doubt(is_of_go_tool ? interpret_go_strings(fields, record_.record) : "");
+  return exact.ok() ? take_record(fields.contains("payload")) : exact;
 }
 
 Status Parser::take_object(std::string_view text, const json::object& fields) {
@@ -262,13 +294,14 @@ Status Parser::take_object(std::string_view text, const json::object& fields) {
   if (!type->is_string()) return bad_line("The field 'type' must be a string.");
   if (view(type->get_string()) == kRecordType) {
     const Status read = read_record_line(fields, text, record_);
-    return read.ok() ? take_record(version_ == 1) : read;
+    return read.ok() ? take_record(true) : read;
   }
   if (view(type->get_string()) == kBatchType && contents_.cluster) {
     if (!restores()) return ok_status();
-    return saved_log_ ? saved_log_->add_batch(fields) : edited_file();
+    return saved_.last_log() != nullptr ? saved_.last_log()->add_batch(fields) : edited_file();
   }
   const std::string name(view(type->get_string()));
+  if (restores() && saved_.keep(line_number_, name, fields) && name != ClusterLine::kType) return ok_status();
   // The lines keep copies of JSON values, which must not share the memory of this line.
   json::object own(fields, json::storage_ptr());
   own.erase("type");
@@ -301,6 +334,8 @@ Status Parser::take_description(std::string_view type, const json::object& field
       {ClusterLine::kType, &Parser::read_as<ClusterLine>},
       {TopicIdLine::kType, &Parser::read_as<TopicIdLine>},
       {LogLine::kType, &Parser::read_as<LogLine>},
+      {QuotaLine::kType, &Parser::read_as<QuotaLine>},
+      {ScramUserLine::kType, &Parser::read_as<ScramUserLine>},
       {EndLine::kType, &Parser::read_as<EndLine>},
   };
   if (type != PulsarEntryLine::kType && ++descriptions_ > limits_.descriptions)
@@ -318,10 +353,10 @@ Status Parser::take_description(std::string_view type, const json::object& field
 Status Parser::take_header(const json::object& fields) {
   // A newer header may have fields that this release does not know, so its version is looked at first.
   const json::value* const version = fields.if_contains("format_version");
-  if (version != nullptr && version->is_int64() && version->get_int64() > kFormatVersion) {
+  if (version != nullptr && version->is_int64() && version->get_int64() > kSavedFormatVersion) {
     return bad_line(absl::StrCat("The dump has format version ", version->get_int64(),
                                  ", so a newer release has written it. This one reads up to version ",
-                                 kFormatVersion, "."));
+                                 kSavedFormatVersion, "."));
   }
   if (open_header_)
     return bad_line(absl::StrCat("The dump that begins in line ", *open_header_, " has no end."));
@@ -356,14 +391,14 @@ StatusOr<StagedLog*> Parser::log_of(std::string_view topic, std::int32_t partiti
   return last_log_;
 }
 
-Status Parser::take_record(bool is_of_version_1) {
-  if (restores()) return saved_log_ ? saved_log_->add(record_) : edited_file();
+Status Parser::take_record(bool may_be_of_version_1) {
+  if (restores()) return saved_.last_log() != nullptr ? saved_.last_log()->add(record_) : edited_file();
   const bool has_key = record_.record.key.has_value();
+  // Without a header, records without a key keep their order in one partition.
+  const bool is_of_version_1 =
+      may_be_of_version_1 && (version_ ? version_ == 1 : !has_key || is_as_recorded_);
   // Records that take turns would scatter a sequence of offsets.
-  if (!record_.partition && (is_of_version_1 || (record_.offset && !has_key))) {
-    record_.partition = 0;
-    if (has_key) contents_.keyed_in_partition_0.insert(topic_named(record_.topic));
-  }
+  if (!record_.partition && (is_of_version_1 || (record_.offset && !has_key))) record_.partition = 0;
   // Even a waiting record makes its topic and its partition known.
   const StatusOr<StagedLog*> log = log_of(record_.topic, record_.partition.value_or(0));
   if (!log.ok()) return log.status();
@@ -378,24 +413,31 @@ Status Parser::take_record(bool is_of_version_1) {
   return (*log)->add(record_, now_ms_);
 }
 
-Status Parser::close_saved_log() {
-  if (!saved_log_) return ok_status();
-  StatusOr<std::vector<formats::Entry>> entries = saved_log_->finish();
-  saved_log_.reset();
-  if (!entries.ok()) return entries.status();
-  const auto& [number, line] = contents_.saved_logs.back();
-  StagedLog& log = contents_.logs.try_emplace({line.topic, line.partition}, number).first->second;
-  // NOLINTNEXTLINE(cppcoreguidelines-slicing): a staged log needs only the bounds.
-  return log.restore({number, line}, *std::move(entries));
+Status Parser::take_saved_parts() {
+  if (!is_verified_ || !contents_.cluster) return edited_file();
+  for (const auto& [name, part] : saved_.parts()) {
+    for (auto [number, fields] : part) {
+      const std::string type(view(fields.at("type").get_string()));
+      fields.erase("type");
+      line_number_ = number;
+      if (Status taken = take_description(type, fields); !taken.ok())
+        return refuse_line(number, message_of(taken));
+    }
+  }
+  return saved_.finish_logs(contents_);
 }
 
 Status Parser::finish() {
-  if (!partial_line_.empty()) {
+  // A crash may have cut the last change anywhere. Nothing of it was acknowledged.
+  const bool is_cut_change = is_behind_save() && (partial_line_.starts_with(kStartOfChange) ||
+                                                  kStartOfChange.starts_with(partial_line_));
+  if (!partial_line_.empty() && !is_cut_change) {
     if (Status taken = take_line(std::exchange(partial_line_, {})); !taken.ok()) return taken;
   }
   if (Status finished = values_.finish(lines_); !finished.ok()) return finished;
   if (Status finished = bare_json_.finish(); !finished.ok()) return finished;
-  if (!bare_json_.doubt().empty()) contents_.doubted_json.try_emplace(*topic_, bare_json_.doubt());
+  if (Status sure = refuse_doubt(bare_json_.doubt()); !sure.ok()) return sure;
+  if (Status finished = capture_ ? capture_->finish() : ok_status(); !finished.ok()) return finished;
   // A console saves the records as it shows them, which is often with the newest first.
   if (is_export())
     std::ranges::stable_sort(contents_.waiting.begin()->second, {},
@@ -406,7 +448,7 @@ Status Parser::finish() {
     return refuse_line(lines_,
                        R"(The dump is cut off here, because its last line {"type":"end"} is missing.)");
   }
-  if (restores()) return is_verified_ ? ok_status() : edited_file();
+  if (restores()) return take_saved_parts();
   for (auto& [name, log] : contents_.logs) {
     if (contents_.waiting.contains(name.first)) continue;
     if (Status finished = log.finish(); !finished.ok()) return finished;
@@ -424,9 +466,9 @@ Status Parser::keep(Contents::Lines<Line>& lines, Line line, std::optional<std::
 Status Parser::add(const EndLine& line) {
   if (!open_header_) return bad_line("A dump ends here, but its first line is missing.");
   open_header_.reset();
-  version_ = 1;
+  version_.reset();
   is_verified_ = line.checksum == std::int64_t{checksum_};
-  return close_saved_log();
+  return ok_status();
 }
 
 Status Parser::add(ClusterLine line) {
@@ -444,11 +486,16 @@ Status Parser::add(const TopicIdLine& line) {
   return ok_status();
 }
 
+Status Parser::add(QuotaLine line) {
+  return contents_.restart == Restart::none ? ok_status() : keep(contents_.quotas, std::move(line));
+}
+
+Status Parser::add(ScramUserLine line) {
+  return contents_.restart == Restart::none ? ok_status() : keep(contents_.scram_users, std::move(line));
+}
+
 Status Parser::add(LogLine line) {
-  if (!restores()) return ok_status();
-  if (Status closed = close_saved_log(); !closed.ok()) return closed;
-  saved_log_.emplace(line);
-  return keep(contents_.saved_logs, std::move(line));
+  return restores() ? saved_.begin_log(line_number_, std::move(line)) : ok_status();
 }
 
 Status Parser::add(TopicLine line) {
@@ -511,16 +558,16 @@ Status Parser::add(PulsarSchemaLine line) {
 }
 
 Status Parser::add(const PulsarEntryLine& line) {
-  const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   if (!contents_.pulsar_line) contents_.pulsar_line = line_number_;
-  if (restores()) return saved_log_ ? saved_log_->add(line) : edited_file();
+  if (restores()) return saved_.last_log() != nullptr ? saved_.last_log()->add(line) : edited_file();
+  const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   return log.ok() ? (*log)->add(line) : log.status();
 }
 
 Status Parser::add(SubscriptionLine line) {
-  const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   if (!contents_.pulsar_line) contents_.pulsar_line = line_number_;
   if (restores()) return ok_status();
+  const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   return log.ok() ? (*log)->add(Numbered<SubscriptionLine>{line_number_, std::move(line)}) : log.status();
 }
 

@@ -15,9 +15,10 @@
 #include <set>
 #include "sim/cluster/dump/bare_json.h"
 #include "sim/cluster/dump/bare_lines.h"
+#include "sim/cluster/dump/console_captures.h"
 #include "sim/cluster/dump/json_sequence.h"
 #include "sim/cluster/dump/lines.h"
-#include "sim/cluster/dump/saved_log.h"
+#include "sim/cluster/dump/saved_cluster.h"
 #include "sim/cluster/dump/staged_log.h"
 #include "sim/formats/text/text_decoder.h"
 #include "sim/formats/uuid.h"
@@ -46,7 +47,8 @@ struct ParserOptions {
       topic;  // With it, the file has bare values or a console's export for this topic.
   std::optional<std::string> key_separator{};  // With it, each line has a key and a value for that topic.
   std::function<bool(const std::string&)>
-      has_topic{};  // With it, dotted names reach the topics of a cluster.
+      has_topic{};              // With it, dotted names reach the topics of a cluster.
+  bool is_as_recorded = false;  // See ClusterOptions::loads_as_recorded.
 };
 
 using PartitionName = std::pair<std::string, std::int32_t>;
@@ -71,16 +73,12 @@ struct Contents {
   // From the first record of a topic that needs the cluster on, all of them wait, so that they keep their
   // order.
   std::map<std::string, std::deque<Numbered<WaitingRecord>>> waiting;
-  std::set<std::string> keyed_in_partition_0;  // These topics have keys that would choose in a newer file.
   std::set<std::string> ignored_fields;
-  std::map<std::string, std::string> doubted_lines;  // By topic, why its lines of text may not be values.
-  std::map<std::string, std::string> doubted_json;   // The same for its JSON values.
-  // These topics have records that their exporter could not print exactly.
-  std::set<std::string> with_replaced_bytes;
-  std::set<std::string> with_assumed_tombstones;
 
   Restart restart = Restart::none;
   std::optional<ClusterLine> cluster;
+  Lines<QuotaLine> quotas;
+  Lines<ScramUserLine> scram_users;
   // Only a whole restart has these.
   std::map<std::string, Uuid> topic_ids;
   Lines<LogLine> saved_logs;
@@ -117,11 +115,17 @@ class Parser {
   Status take_listed_schema(const json::object& fields);
   Status take_description(std::string_view type, const json::object& fields);
   Status take_header(const json::object& fields);
-  // With `is_of_version_1`, a record without a partition goes to partition 0.
-  Status take_record(bool is_of_version_1);
+  // Some records without a partition go to partition 0, if `may_be_of_version_1`.
+  Status take_record(bool may_be_of_version_1);
+  Status take_captured(std::string_view line);
+  Status take_change(std::string_view line);
+  Status take_saved_parts();
+  // Refuses what has been read in one of two ways, unless the sentence is empty.
+  Status refuse_doubt(const std::string& sentence) const;
   void ignore_field(std::string_view name);
+  // Whether a save has ended, which changes may follow.
+  bool is_behind_save() const noexcept { return contents_.cluster && !open_header_; }
   bool restores() const noexcept { return contents_.restart == Restart::whole; }
-  Status close_saved_log();
   Status finish();
   std::string topic_named(std::string_view given) const;
   StatusOr<StagedLog*> log_of(std::string_view topic, std::int32_t partition);
@@ -132,6 +136,8 @@ class Parser {
   Status add(TopicLine line);
   Status add(ClusterLine line);
   Status add(const TopicIdLine& line);
+  Status add(QuotaLine line);
+  Status add(ScramUserLine line);
   Status add(LogLine line);
   Status add(PartitionLine line);
   Status add(CommittedOffsetLine line);
@@ -159,7 +165,8 @@ class Parser {
   std::int64_t descriptions_ = 0;
   std::optional<std::int64_t> open_header_;  // It is the line of a header whose end has not come.
 
-  std::int64_t version_ = 1;  // A file without a header may be one of the first version.
+  std::optional<std::int64_t> version_;  // It is that of the open header.
+  bool is_as_recorded_;
   std::optional<std::string> topic_;
   std::optional<std::string> key_separator_;
   std::function<bool(const std::string&)> has_topic_;
@@ -168,8 +175,9 @@ class Parser {
   std::optional<bool> is_export_;
   std::uint32_t checksum_ = 0;
   bool is_verified_ = false;  // The latest value was an end with the right checksum.
-  std::optional<SavedLog> saved_log_;
+  SavedCluster saved_;
 
+  std::optional<ConsoleCapture> capture_;
   BareLines bare_lines_;
   BareJson bare_json_;
   JsonSequence values_;

@@ -160,17 +160,21 @@ void append_pulsar_schema_lines(std::string& text, Cluster& cluster, const std::
     if (!item.key.ends_with(head_suffix)) continue;
     const std::string topic =
         item.key.substr(root.size(), item.key.size() - root.size() - head_suffix.size());
-    const std::optional<PulsarSchemas> schemas = stored_schemas(cluster, topic);
-    if (!schemas || schemas->next_version == 0 || (!topics.empty() && !topics.contains(topic))) continue;
-    for (const auto& [version, stored] : schemas->versions)
-      append_line(text, pulsar_schema_line(topic, *protobuf::decode<pulsar::SchemaRecord>(stored)));
-    if (!schemas->versions.empty()) continue;
-    PulsarSchemaLine deletion;
-    deletion.topic = topic;
-    deletion.version = schemas->next_version - 1;
-    deletion.deleted = true;
-    append_line(text, deletion);
+    if (topics.empty() || topics.contains(topic)) append_pulsar_schema_lines(text, cluster, topic);
   }
+}
+
+void append_pulsar_schema_lines(std::string& text, Cluster& cluster, const std::string& topic) {
+  const std::optional<PulsarSchemas> schemas = stored_schemas(cluster, topic);
+  if (!schemas || schemas->next_version == 0) return;
+  for (const auto& [version, stored] : schemas->versions)
+    append_line(text, pulsar_schema_line(topic, *protobuf::decode<pulsar::SchemaRecord>(stored)));
+  if (!schemas->versions.empty()) return;
+  PulsarSchemaLine deletion;
+  deletion.topic = topic;
+  deletion.version = schemas->next_version - 1;
+  deletion.deleted = true;
+  append_line(text, deletion);
 }
 
 void acknowledge_entries(const SubscriptionLine& line, std::span<const formats::Entry> entries,

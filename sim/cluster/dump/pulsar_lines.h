@@ -29,6 +29,7 @@ StatusOr<std::vector<PulsarSchemas>> plan_pulsar_schemas(Cluster& cluster, const
 void store_pulsar_schemas(Cluster& cluster, const PulsarSchemas& schemas);
 // An empty set of topics means all.
 void append_pulsar_schema_lines(std::string& text, Cluster& cluster, const std::set<std::string>& topics);
+void append_pulsar_schema_lines(std::string& text, Cluster& cluster, const std::string& topic);
 
 // Acknowledges in `acks` what the line says of these entries, whose ordinals must be set.
 void acknowledge_entries(const SubscriptionLine& line, std::span<const formats::Entry> entries,

@@ -5,21 +5,19 @@
 #include <set>
 
 #include "absl/strings/escaping.h"
-#include "sim/cluster/dump/steps.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/controller/names.h"
 #include "sim/controller/storage_profiles.h"
-#include "sim/kafka/groups/options.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/cursors/cursor_record.h"
-#include "sim/pulsar/schemas/records.h"
-#include "sim/registry/records.h"
 #include "sim/stream/keys.h"
 #include "sim/stream/reserving.h"
 
 namespace wt::cluster::dump {
 namespace {
 
-// Unless a file was saved at exit, its cluster may have issued further numbers. So many of each are skipped.
+// Unless a file was saved at exit, a power failure may have taken its last changes, in which the cluster
+// issued further numbers. So many of each are skipped.
 constexpr std::int64_t kUnsavedProducerIds = 1'000'000;
 constexpr std::int64_t kUnsavedLedgerIds = 10'000;
 constexpr std::int32_t kUnsavedLeaderEpochs = 100;
@@ -36,23 +34,6 @@ Slice without_owner(pulsar::CursorRecord record) {
   record.leader_epoch = -1;
   record.write = 0;
   return record.encode(std::numeric_limits<std::int32_t>::max());
-}
-
-std::uint64_t fold_versions(std::uint64_t revision, Cluster& cluster, std::string_view prefix) {
-  for (const metadata::KeyValue& item : cluster.metadata_store().items(prefix))
-    revision = fold64(fold64(revision, hash_text(item.key)), static_cast<std::uint64_t>(item.version));
-  return revision;
-}
-
-// Java's idle consumers commit the same offsets again and again, so the end of their log says nothing.
-std::uint64_t fold_groups(std::uint64_t revision, const Cluster& cluster) {
-  for (const std::string& id : cluster.groups()) {
-    const GroupView group = cluster.group(id).value_or(GroupView());
-    revision = fold64(fold64(revision, hash_text(id + group.state)), group.members.size());
-    for (const GroupView::Offset& one : group.offsets)
-      revision = fold64(fold64(revision, hash_text(one.metadata)), static_cast<std::uint64_t>(one.offset));
-  }
-  return revision;
 }
 
 // The time tells two starts from one file apart.
@@ -98,27 +79,14 @@ LogLine log_line(Cluster& cluster, const Uuid& topic_id, const broker::Partition
   return line;
 }
 
-std::optional<std::uint64_t> data_revision(Cluster& cluster) {
-  const controller::ImagePtr image = cluster.image();
-  auto revision = static_cast<std::uint64_t>(image->end_offset());
-  bool has_leaders = true;
-  image->for_each_topic([&](const controller::TopicState& topic) {
-    for (std::int32_t index = 0; has_leaders && index < topic.partition_count(); ++index) {
-      const std::shared_ptr<broker::Partition> partition = open_partition(cluster, topic.name, index);
-      has_leaders = partition != nullptr;
-      if (!has_leaders || topic.name == kafka::kOffsetsTopic) continue;
-      for (const std::int64_t number : {partition->log_start_offset(), partition->log_end_offset(),
-                                        static_cast<std::int64_t>(partition->is_sealed())})
-        revision = fold64(revision, static_cast<std::uint64_t>(number));
-      revision = fold_versions(revision, cluster,
-                               stream::cursor_prefix(cluster.cluster_id(), {topic.topic_id, index}));
-    }
-  });
-  if (!has_leaders) return std::nullopt;
-  std::string schemas = pulsar::schema_prefix(cluster.cluster_id(), "");
-  schemas.pop_back();
-  revision = fold_versions(fold_versions(revision, cluster, schemas), cluster, registry::kRecordPrefix);
-  return fold_groups(revision, cluster);
+void append_saved_topic(std::string& text, const controller::MetadataImage& image,
+                        const controller::TopicState& topic) {
+  TopicIdLine named{topic_line(image, topic), topic.topic_id.text()};
+  if (!controller::is_internal_topic(topic.name)) {
+    append_line(text, std::exchange<TopicLine>(named, TopicLine()));
+    named.topic = topic.name;
+  }
+  append_line(text, named);
 }
 
 Status check_restart(Cluster& cluster, const Contents& contents) {

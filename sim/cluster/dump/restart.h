@@ -3,7 +3,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <string>
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/dump/metadata.h"
@@ -12,10 +12,9 @@ namespace wt::cluster::dump {
 
 ClusterLine cluster_line(Cluster& cluster, bool is_shut_down);
 LogLine log_line(Cluster& cluster, const Uuid& topic_id, const broker::Partition& partition);
-
-// Returns a number that changes with everything that is worth a save, or nothing while a partition has no
-// working leader. It only looks at the cluster.
-std::optional<std::uint64_t> data_revision(Cluster& cluster);
+// Appends the topic's description and its id.
+void append_saved_topic(std::string& text, const controller::MetadataImage& image,
+                        const controller::TopicState& topic);
 
 // Returns why the cluster cannot continue from these contents, and changes nothing.
 Status check_restart(Cluster& cluster, const Contents& contents);

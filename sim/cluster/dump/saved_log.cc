@@ -41,6 +41,7 @@ void visit_batch_fields(formats::EntryHeader& header, BatchEncoding& encoding, c
   visit("sequence", header.base_sequence, -1, INT32_MIN, INT32_MAX);
   visit("transactional", header.transactional, 0, 0, 1);
   visit("control", header.control, 0, 0, 1);
+  visit("loaded", header.is_loaded, 0, 0, 1);
   visit("pulsar", header.kind, 0, 0, 1);
   visit("entry_format", header.format, 1, 0, 2);
   visit("codec", encoding.codec, 0, 0, static_cast<std::int64_t>(formats::Codec::kZstd));
@@ -74,7 +75,8 @@ void forget_expired_epochs(std::vector<formats::Entry>& entries) {
 
 }  // namespace
 
-void append_batch_line(std::string& text, const formats::Entry& entry, bool has_lines, bool has_entry_ids) {
+void append_batch_line(std::string& text, const formats::Entry& entry, bool has_lines, bool has_entry_ids,
+                       std::string_view start) {
   formats::EntryHeader header = entry.header;
   if (!has_entry_ids) header.base_ordinal = -1;
   BatchEncoding encoding;
@@ -85,15 +87,16 @@ void append_batch_line(std::string& text, const formats::Entry& entry, bool has_
     if (has_lines && (batch->attributes & formats::kDeleteHorizonBit) != 0)
       encoding.delete_horizon_ms = batch->base_timestamp;
   }
-  text += R"({"type":"batch")";
+  text += start;
   visit_batch_fields(header, encoding,
                      [&text](const char* name, auto member, std::int64_t usual, std::int64_t, std::int64_t) {
                        const auto number = static_cast<std::int64_t>(member);
                        if (number != usual) absl::StrAppend(&text, ",\"", name, "\":", number);
                      });
-  if (!has_lines)
-    absl::StrAppend(&text, R"(,"data_base64":")", absl::Base64Escape(std::string(entry.payload.text())),
-                    "\"");
+  if (!has_lines) {
+    const std::string_view bytes = entry.payload.text();
+    absl::StrAppend(&text, R"(,"data_base64":")", absl::Base64Escape({bytes.data(), bytes.size()}), "\"");
+  }
   text += "}\n";
 }
 
@@ -113,10 +116,44 @@ Status SavedLog::add_batch(const json::object& fields) {
   std::string bytes;
   if (const json::value* const data = fields.if_contains("data_base64"))
     is_valid = is_valid && data->is_string() && absl::Base64Unescape(data->get_string().c_str(), &bytes);
-  if (!is_valid || header.leader_epoch > line_.leader_epoch) return unfit_batch();
+  if (!is_valid) return unfit_batch();
+  // A new leader may have written while the log was saved.
+  line_.leader_epoch = std::max(line_.leader_epoch, header.leader_epoch);
   open_ = OpenBatch{header, formats::BatchBuilder(options_of_saved(header, encoding)), header.base_offset,
                     std::move(bytes)};
   return fill_to(header.base_offset, header.base_ordinal);
+}
+
+Status SavedLog::cut_at(std::int64_t offset) {
+  Status status = close_batch();
+  if (status.ok()) status = fill_to(*line_.end_offset, line_.end_entry_id.value_or(-1));
+  for (; !entries_.empty() && next_offset_ > offset; entries_.pop_back()) {
+    next_offset_ = entries_.back().header.base_offset;
+    next_entry_id_ -= entries_.back().header.pulsar_ordinal_count;
+  }
+  return status;
+}
+
+Status SavedLog::change_bounds(const LogLine& bounds) {
+  if (!bounds.end_offset) return unfit_batch();
+  if (Status cut = cut_at(*bounds.end_offset); !cut.ok()) return cut;
+  LogLine changed = bounds;
+  changed.cursors = std::move(line_.cursors);
+  changed.leader_epoch = std::max(line_.leader_epoch, bounds.leader_epoch);
+  changed.end_offset = std::max(next_offset_, bounds.start_offset);
+  changed.end_entry_id = bounds.start_offset > next_offset_ ? bounds.start_entry_id : std::nullopt;
+  line_ = std::move(changed);
+  return ok_status();
+}
+
+Status SavedLog::append(const json::object& batch) {
+  const json::value* const offset = batch.if_contains("offset");
+  Status status = offset != nullptr && offset->is_int64() ? cut_at(offset->get_int64()) : unfit_batch();
+  if (status.ok()) status = add_batch(batch);
+  if (!status.ok()) return status;
+  line_.end_offset = open_->header.next_offset();
+  line_.end_entry_id.reset();
+  return ok_status();
 }
 
 Status SavedLog::add(const RecordLine& line) {

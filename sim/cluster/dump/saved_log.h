@@ -18,7 +18,9 @@ namespace wt::cluster::dump {
 inline constexpr std::string_view kBatchType = "batch";
 
 // `has_lines` says that lines with all of the entry's records follow.
-void append_batch_line(std::string& text, const formats::Entry& entry, bool has_lines, bool has_entry_ids);
+// `start` has the line up to its first field of a batch.
+void append_batch_line(std::string& text, const formats::Entry& entry, bool has_lines, bool has_entry_ids,
+                       std::string_view start = R"({"type":"batch")");
 
 // Rebuilds the entries of one log from offset 0 on. Its errors are sentences.
 class SavedLog {
@@ -28,7 +30,11 @@ class SavedLog {
   Status add_batch(const json::object& fields);
   Status add(const RecordLine& line);
   Status add(const PulsarEntryLine& line);
+  // These two take the changes since the save. Each first cuts the log back to where the change begins.
+  Status change_bounds(const LogLine& bounds);
+  Status append(const json::object& batch);
   StatusOr<std::vector<formats::Entry>> finish();
+  LogLine& line() noexcept { return line_; }
 
  private:
   struct OpenBatch {
@@ -40,6 +46,7 @@ class SavedLog {
 
   StatusOr<formats::Entry> build_batch();
   Status close_batch();
+  Status cut_at(std::int64_t offset);
   // Covers what compaction or retention has removed before this place. An entry id of -1 is unknown.
   Status fill_to(std::int64_t offset, std::int64_t entry_id);
 

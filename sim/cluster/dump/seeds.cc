@@ -51,44 +51,8 @@ Status place_waiting_records(Cluster& cluster, const controller::MetadataImage& 
   return status;
 }
 
-Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image,
-                        const registry::Subjects& subjects, const Contents& contents) {
+Status warn_of_contents(Cluster& cluster, const registry::Subjects& subjects, const Contents& contents) {
   Kernel& kernel = cluster.kernel();
-  for (const std::string& topic : contents.keyed_in_partition_0) {
-    if (image.topic(topic)->partition_count() == 1) continue;
-    warn_leniently(
-        kernel, "load.partition." + topic,
-        "Loaded records of the topic '" + topic +
-            "' go to partition 0 whatever their key, as in format version 1. For the key to choose, "
-            R"(begin the file with {"type":"wavetank_dump","format_version":2} and end it with )"
-            R"({"type":"end"}.)");
-  }
-  for (const std::string& topic : contents.with_replaced_bytes) {
-    warn_leniently(
-        kernel, "load.bytes." + topic,
-        "Loaded records of the topic '" + topic +
-            "' seem damaged: they contain U+FFFD, which most exporters print for bytes that are not "
-            "UTF-8. Export binary data with kcat -J.");
-  }
-  for (const std::string& topic : contents.with_assumed_tombstones) {
-    warn_leniently(
-        kernel, "load.tombstones." + topic,
-        "Empty values of the topic '" + topic +
-            "' are loaded as tombstones, because kaf prints both alike. kcat -J tells them apart.");
-  }
-  for (const auto& [topic, doubt] : contents.doubted_lines) {
-    warn_leniently(
-        kernel, "load.lines." + topic,
-        absl::StrCat("Each whole line of the file is a value of the topic '", topic, "', although ", doubt,
-                     ". For keys, pass --key-separator, or load the output of kcat -J. A JSON array of "
-                     "strings is loaded without this "
-                     "warning."));
-  }
-  for (const auto& [topic, doubt] : contents.doubted_json) {
-    warn_leniently(
-        kernel, "load.json." + topic,
-        absl::StrCat("Each JSON value of the file is a value of the topic '", topic, "', although ", doubt));
-  }
   const char* const advice = " Load the response of their registry's GET /schemas first.";
   for (const auto& [name, log] : contents.logs) {
     if (name.first == "_schemas")

@@ -14,7 +14,6 @@ namespace wt::cluster::dump {
 Status place_waiting_records(Cluster& cluster, const controller::MetadataImage& image,
                              const registry::Subjects& subjects, Contents& contents);
 // Warns of what will not be as the file's author may expect. Only strict mode makes that an error.
-Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image,
-                        const registry::Subjects& subjects, const Contents& contents);
+Status warn_of_contents(Cluster& cluster, const registry::Subjects& subjects, const Contents& contents);
 
 }  // namespace wt::cluster::dump

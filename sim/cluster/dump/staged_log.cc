@@ -141,7 +141,8 @@ Status StagedLog::restore(Numbered<PartitionLine> bounds, std::vector<formats::E
     record_count_ += header.record_count;
     size_bytes_ += static_cast<std::int64_t>(payload.size());
     if (header.kind == formats::PayloadKind::kKafkaBatch && header.max_timestamp >= 0)
-      note_time(header.max_timestamp);
+      note_time(header.is_loaded ? std::max(header.max_timestamp, header.append_time_ms)
+                                 : header.max_timestamp);
   }
   return ok_status();
 }

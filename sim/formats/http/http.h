@@ -67,6 +67,8 @@ class RequestReader {
   Request pop();
   // Whether the client waits to be told that it may send its body. True once for each such request.
   bool wants_continue();
+  // After that, it is the request without its body.
+  const Request& head() const noexcept { return request_; }
 
  private:
   struct Parser;

@@ -15,7 +15,8 @@ constexpr std::uint32_t kEntryMagic = 0x57544531;  // "WTE1"
 constexpr std::uint16_t kTransactionalFlag = 1;
 constexpr std::uint16_t kControlFlag = 2;
 constexpr std::uint16_t kLogAppendTimeFlag = 4;
-constexpr std::uint16_t kKnownFlags = kTransactionalFlag | kControlFlag | kLogAppendTimeFlag;
+constexpr std::uint16_t kLoadedFlag = 8;
+constexpr std::uint16_t kKnownFlags = kTransactionalFlag | kControlFlag | kLogAppendTimeFlag | kLoadedFlag;
 // What a broker keeps of the attributes when it rewrites them: the bits that have a meaning.
 constexpr std::int16_t kMeaningfulBits = kCodecMask | kTransactionalBit | kControlBit | kDeleteHorizonBit;
 
@@ -105,9 +106,9 @@ void encode_entry(const Entry& entry, SliceList& out) {
   bytes.u32(kEntryMagic);
   bytes.u8(static_cast<std::uint8_t>(header.kind));
   bytes.u8(static_cast<std::uint8_t>(header.format));
-  bytes.u16(static_cast<std::uint16_t>((header.transactional ? kTransactionalFlag : 0) |
-                                       (header.control ? kControlFlag : 0) |
-                                       (header.log_append_time ? kLogAppendTimeFlag : 0)));
+  bytes.u16(static_cast<std::uint16_t>(
+      (header.transactional ? kTransactionalFlag : 0) | (header.control ? kControlFlag : 0) |
+      (header.log_append_time ? kLogAppendTimeFlag : 0) | (header.is_loaded ? kLoadedFlag : 0)));
   bytes.i64(header.base_offset);
   bytes.i64(header.base_ordinal);
   bytes.i32(header.leader_epoch);
@@ -141,6 +142,7 @@ absl::StatusOr<StoredEntryHeader> decode_entry_header(std::span<const std::uint8
   header.transactional = (flags & kTransactionalFlag) != 0;
   header.control = (flags & kControlFlag) != 0;
   header.log_append_time = (flags & kLogAppendTimeFlag) != 0;
+  header.is_loaded = (flags & kLoadedFlag) != 0;
   header.base_offset = in.i64();
   header.base_ordinal = in.i64();
   header.leader_epoch = in.i32();

@@ -39,6 +39,7 @@ struct EntryHeader {
   bool transactional = false;
   bool control = false;
   bool log_append_time = false;  // record times are append_time_ms, not the client's
+  bool is_loaded = false;        // It comes from a file, so its retention counts from append_time_ms.
 
   std::int64_t next_ordinal() const noexcept { return base_ordinal + pulsar_ordinal_count; }
   std::int64_t next_offset() const noexcept { return base_offset + record_count; }

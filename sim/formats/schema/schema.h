@@ -93,11 +93,22 @@ enum class Hint : std::uint8_t { kNone, kErrorCode, kEnum };
 // items.
 enum class Entity : std::uint8_t { none, topic, partition, group, transaction };
 
+// What a field may hold that must not reach a recording. harness/core/secrets replaces it.
+enum class Secret : std::uint8_t {
+  none,
+  opaque,  // No broker reads it.
+  sasl_message,
+  credential,       // It is a token, or a user's name and password.
+  config_value,     // The field `name` beside it says whether it is a secret.
+  salted_password,  // It is that of the SCRAM `mechanism` beside it.
+};
+
 struct Field {
   const char* name = "";  // lower_snake, as the member
   FieldType type = FieldType::kBool;
   Hint hint = Hint::kNone;
   Entity entity = Entity::none;
+  Secret secret = Secret::none;
   bool is_ignorable = false;      // may be dropped silently where a version lacks it
   bool is_classic = false;        // never in compact form (client id)
   std::uint8_t number_bytes = 0;  // 2, 4 or 8: just one integer, as most are; walkers take a short cut
@@ -125,6 +136,11 @@ struct Field {
   constexpr Field means(Entity what) const {
     Field field = *this;
     field.entity = what;
+    return field;
+  }
+  constexpr Field holds(Secret what) const {
+    Field field = *this;
+    field.secret = what;
     return field;
   }
   constexpr Field ignorable() const {

@@ -1,6 +1,7 @@
 #include "sim/formats/text/text_decoder.h"
 
-#include <boost/locale/encoding_utf.hpp>
+#include <boost/locale/utf.hpp>
+#include <iterator>
 #include <utility>
 
 #include "sim/formats/text/utf8.h"
@@ -37,18 +38,19 @@ std::string TextDecoder::take_characters(bool is_last) {
   for (std::size_t i = 0; i < units.size(); ++i)
     units[i] = static_cast<char16_t>(static_cast<std::uint8_t>(undecoded_[2 * i + high]) << 8 |
                                      static_cast<std::uint8_t>(undecoded_[2 * i + 1 - high]));
-  // The other half of a surrogate pair is in the next piece.
-  if (!units.empty() && boost::locale::utf::utf_traits<char16_t>::is_first_surrogate(units.back()))
-    units.pop_back();
-  undecoded_.erase(0, 2 * units.size());
-  try {
-    if (!is_last || undecoded_.empty())
-      return boost::locale::conv::utf_to_utf<char>(units, boost::locale::conv::stop);
-  } catch (const boost::locale::conv::conversion_error&) {
-    undecoded_.clear();
-  }
-  status_ = make_status(StatusCode::kInvalidArgument, "it begins as UTF-16 but is not valid UTF-16");
-  return "";
+  namespace utf = boost::locale::utf;
+  std::string text;
+  auto rest = units.cbegin();
+  utf::code_point character = 0;
+  // The text before an error is returned, so that the error has its line, however the pieces are cut.
+  for (auto next = rest;
+       utf::is_valid_codepoint(character = utf::utf_traits<char16_t>::decode(next, units.cend()));
+       rest = next)
+    utf::utf_traits<char>::encode(character, std::back_inserter(text));
+  undecoded_.erase(0, 2 * static_cast<std::size_t>(rest - units.cbegin()));
+  if (character == utf::illegal || (is_last && !undecoded_.empty()))
+    status_ = make_status(StatusCode::kInvalidArgument, "it begins as UTF-16 but is not valid UTF-16");
+  return text;
 }
 
 }  // namespace wt

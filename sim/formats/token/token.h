@@ -36,8 +36,14 @@ std::string token_key_of(std::string_view bytes);
 
 // Checks only the signature. With an empty key the token must be unsigned.
 absl::StatusOr<json_text::Object> claims_of_token(std::string_view token, std::string_view key);
+// The harness puts this in place of a signature that it has checked with the key for which `key` stands, and
+// lets no client send it. So a recording has no token, and its replay needs no secret key.
+std::string checked_signature(std::string_view key);
 // Signs a JSON object of claims with HS256.
 std::string sign_token(std::string_view claims, std::string_view secret);
+
+// Returns the token with the HS256 signature of another secret.
+std::string signed_again(std::string_view token, std::string_view secret);
 
 // A token that holds for ever, signed with a secret.
 std::string make_token(std::string_view role, std::string_view secret);

@@ -1,6 +1,7 @@
 // The settings of a Pulsar broker: which there are, which have an effect, and the values that hold.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -20,13 +21,19 @@ struct SettingDef {
   // It is flag, int, positive, long, decimal, text, or "A|B" for a choice.
   std::string_view type;
   std::string_view fallback;
-  // 'e' says that it has an effect, and 'd' that the admin API can change it.
+  // 'e' says that it has an effect, 'd' that the admin API can change it, and 's' that its value is a secret.
   std::string_view marks;
   config::Reach for_kafka;
 
   bool has_effect() const { return marks.find('e') != std::string_view::npos; }
   bool is_dynamic() const { return marks.find('d') != std::string_view::npos; }
+  bool is_secret() const { return marks.find('s') != std::string_view::npos; }
 };
+
+// These members of the admin API's bodies, for clusters and offload policies, are secrets too.
+inline constexpr std::array<std::string_view, 4> kSecretProperties = {
+    "authenticationParameters", "brokerClientTlsKeyStorePassword", "brokerClientTlsTrustStorePassword",
+    "s3ManagedLedgerOffloadCredentialSecret"};
 
 std::span<const SettingDef> setting_defs();
 // Returns null when Pulsar has no such setting.

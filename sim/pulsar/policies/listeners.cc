@@ -101,4 +101,9 @@ bool is_web_service(Service service) {
   return service == kHttpService || static_cast<std::size_t>(service) >= kFirstWebService;
 }
 
+bool is_binary_service(Service service) {
+  return service == Service::pulsar ||
+         (static_cast<std::size_t>(service) >= kFirstBinaryService && !is_web_service(service));
+}
+
 }  // namespace wt::pulsar

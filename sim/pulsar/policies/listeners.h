@@ -34,5 +34,6 @@ StatusOr<std::vector<Listener>> extra_listeners(const std::map<std::string, std:
 // These services lie above those of Kafka's listeners.
 Service service_of(const Listener& listener, std::size_t number);
 bool is_web_service(Service service);
+bool is_binary_service(Service service);
 
 }  // namespace wt::pulsar

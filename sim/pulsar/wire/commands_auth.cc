@@ -5,7 +5,7 @@ namespace wt::pulsar {
 // clang-format off
 WT_STRUCT(AuthData,
     WT_FIELD(auth_method_name).maybe(1),
-    WT_FIELD(auth_data).maybe(2));
+    WT_FIELD(auth_data).maybe(2).holds(schema::Secret::credential));
 WT_STRUCT(CommandAuth,
     WT_FIELD(sender_version).maybe(1),
     WT_FIELD(data).maybe(2),

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/cluster/dump/change_log.h"
 #include "sim/cluster/dump/steps.h"
 #include "sim/cluster/transactions.h"
 #include "sim/formats/records/pulsar_view.h"
@@ -35,8 +36,9 @@ cluster::ClusterOptions drawn_options(RandomStream& random, bool is_replicated) 
 
 class RandomCluster : public test::DumpSim {
  public:
-  RandomCluster(const cluster::ClusterOptions& options, RandomStream& random)
+  RandomCluster(const cluster::ClusterOptions& options, RandomStream& random, bool logs_changes = false)
       : DumpSim(options), random_(random) {
+    if (logs_changes) changes.emplace(cluster, [](const std::string& /*earlier_changes*/) {});
     const std::string format = one_of({"pulsar", "pulsar_non_batched"});
     // Only a dump can give a Kafka topic one of Pulsar's properties.
     load(StrCat(R"({"type":"topic","topic":"plain","partitions":2,"properties":{"kafkaEntryFormat":")",
@@ -118,6 +120,8 @@ class RandomCluster : public test::DumpSim {
     }
     must("write_records", StrCat(R"("topic":")", topic, R"(","records":[)", records, "]"));
   }
+
+  std::optional<cluster::dump::ChangeLog> changes;
 
  private:
   std::string one_of(const Texts& choices) { return choices.at(random_.below(choices.size())); }
@@ -331,6 +335,48 @@ TEST_CASE("restarts keep the ids, the epochs and an open transaction for both pr
     if (!is_replicated) original.must("remove_client", R"("client":"sub")");
     REQUIRE(what_clients_get(restarted) == what_clients_get(original));
     REQUIRE(original.finding() + between.finding() + restarted.finding() == "");
+  }
+}
+
+TEST_CASE("a save and the changes behind it restore what a later save would, wherever a crash cuts them") {
+  for (const std::uint64_t seed : test::drawn_seeds(30)) {
+    CAPTURE(seed);
+    RandomStream random(mix64(seed));
+    const bool is_replicated = random.below(3) == 0;
+    cluster::ClusterOptions options = drawn_options(random, is_replicated);
+    // The changes leave compaction out, which a restarted cleaner does again.
+    options.static_configs["log.cleaner.enable"] = "false";
+    RandomCluster original(options, random, true);
+    for (std::uint64_t left = random.below(20); left > 0; --left) original.act();
+    std::string file = original.dump(R"("restart":true)");
+    for (std::uint64_t left = random.below(40); left > 0; --left) {
+      original.act();
+      if (random.below(8) == 0) {
+        const std::string broker = StrCat(R"("broker":)", original.leader("appended"));
+        original.must("crash_broker", broker);
+        original.run(kSecond_ns);
+        original.must("restart_broker", broker);
+        original.run(5 * kSecond_ns);
+      }
+      file += original.changes->take();
+    }
+    original.write_in_transaction();
+    original.run(20 * kSecond_ns);
+    file += original.changes->take();
+    const std::string expected = original.dump();
+    const Texts remembered = what_clients_remember(original);
+    file += original.changes->take();
+    options.epoch_ns = original.cluster.kernel().now();
+    original.write_records();
+    const std::string unacknowledged = original.changes->take();
+    file += unacknowledged.substr(0, random.below(unacknowledged.size() - 1));
+    CAPTURE(file);
+
+    test::DumpSim restarted(options);
+    restarted.load(file, R"("restart":"whole")");
+    REQUIRE(restarted.dump() == expected);
+    REQUIRE(what_clients_remember(restarted) == remembered);
+    REQUIRE(original.finding() + restarted.finding() == "");
   }
 }
 

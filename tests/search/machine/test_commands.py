@@ -81,26 +81,27 @@ class Isolation(Machine):
             self.explore("--service", counter("total"), KILL, "--", "sh", "-c", command, code=code)
             self.assertFalse((self.work / "total").exists())
 
-    def test_only_a_check_that_needs_the_machine_runs_outside(self):
+    def test_a_check_runs_outside_only_when_the_user_says_so(self):
         service = python(HERE / "counter.py") + ' "$WAVETANK_RUN_DIR/total"'
-        for first in "true", python("-c", "import os; os.openpty()"), caller(self.port):
-            report = self.explore("--service", service, KILL, "--check",
-                                  first + ' && touch checked && cat "$WAVETANK_RUN_DIR/total"', code=5)
-            self.assertEqual(bool(re.search("check runs outside.*not isolated", report)), first != "true")
-            self.assertEqual((self.work / "checked").exists(), first != "true")
+        rest = ' && touch checked && cat "$WAVETANK_RUN_DIR/total"'
+        for first in python("-c", "import os; os.openpty()"), caller(self.port):
+            self.assertIn("--outside-check", self.explore("--service", service, KILL, "--check", first + rest, code=4))
+            self.assertFalse((self.work / "checked").exists())
+        self.assertRaises(BlockingIOError, self.server.accept)
+        for flag in f"--outside-port={self.port}", "--outside-check":
+            self.explore("--service", service, KILL, flag, "--check", caller(self.port) + rest, code=5)
+            self.assertEqual((self.work / "checked").exists(), flag == "--outside-check")
 
     def test_an_isolated_check_reaches_no_server(self):
         self.explore("--isolated", "--service", counter("total"), KILL, "--check", caller(self.port), code=4)
         self.assertRaises(BlockingIOError, self.server.accept)
         self.assertIn("excludes", self.explore("--isolated", "--service=true", f"--outside-port={self.port}", code=2))
 
-    def test_private_files_elsewhere_keep_only_a_check_inside_that_works_there(self):
+    def test_a_check_works_on_the_private_files_of_its_run(self):
         total = self.root / "total"
         total.write_text("mine")
-        for check, is_outside in ((f"cat {total} absent; rm {total}", False), (f"{PROGRAM} dump | grep -c item", True),
-                                  (f"cat {total}; {caller(self.port)}; rm {total}", False)):
-            report = self.explore("--service", counter(total), KILL, "--check", check, code=5)
-            self.assertEqual("check runs outside" in report, is_outside)
+        for check in f"cat {total} absent; rm {total}", f"cat {total}; {caller(self.port)}; rm {total}":
+            self.explore("--service", counter(total), KILL, "--check", check, code=5)
             self.assertEqual(total.read_text(), "mine")
 
     def test_neither_a_misspelt_command_nor_a_prepared_search_lets_the_service_out(self):

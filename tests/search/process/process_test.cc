@@ -298,21 +298,19 @@ resolver.sendto(bytes(12) + b'\2db\7invalid\0', resolver.getsockname()))"));
 
 TEST_CASE("a run that does not repeat says where it differs") {
   check_failure(Once({kProbe, "uncontrolled"}).result, "repeatable", "again: probe#1 | drew");
+  sim::Campaign open = small_campaign();
+  open.isolated = false;
   const Once outside(python("print(open('" + scratch_file() + "', 'a').tell()); open('" + scratch_file() +
-                            "', 'a').write('x')"));
+                            "', 'a').write('x')"),
+                     {}, open);
   CHECK(take_scratch_file() == "xx");
   check_failure(outside.result, "repeatable", "again: probe#1 | 1");
   CHECK_THAT(outside.result.report(), Contains(scratch_file() + "', which is outside its folder"));
 }
 
-TEST_CASE("an isolated campaign changes no real file, and has no outside port") {
-  sim::Campaign campaign = small_campaign();
-  campaign.isolated = true;
-  CHECK(output_of(Once({"sh", "-c", "echo x >> $0; cat $0", scratch_file()}, {}, campaign)) == "x\n");
+TEST_CASE("a campaign changes no real file") {
+  CHECK(output_of(Once({"sh", "-c", "echo x >> $0; cat $0", scratch_file()})) == "x\n");
   CHECK(take_scratch_file().empty());
-  sim::ProcessOptions options;
-  options.outside_ports = {7000};
-  check_failure(Once({"true"}, options, campaign).result, "process.start", "isolated");
 }
 
 TEST_CASE("a later failure of the same check is played again too") {

@@ -17,7 +17,8 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 # The groups of harness/ with their folders, where "" is a group's own files. A folder may include sim/, itself and the
 # folders before it, so neither groups nor folders form a cycle.
 GROUPS = {
-    "core": ["journal", "simulation", "text", "messaging", "diagnosis", "timeline", "report", "control", "runner"],
+    "core": ["journal", "simulation", "text", "secrets", "messaging", "diagnosis", "timeline", "report", "control",
+             "runner"],
     "host": ["system", "gateway", "config", "session"],
     "check": ["history", "traffic", "oracle", "witness", "judge", ""],
     "process": ["faults", "readers", "services", "shim", "supervisor"],

@@ -164,7 +164,7 @@ TEST_CASE("a file that is refused names its line and changes nothing") {
       {R"({"type":"subscription","subscription":"s","topic":"t","offset":7,"acknowledged":[[9,8]]})",
        "ascending pairs"},
       {R"({"type":"subscription","subscription":"__compaction","topic":"t","offset":7})", "reserved"},
-      {R"({"type":"wavetank_dump","format_version":3,"new":1})", "newer release"},
+      {R"({"type":"wavetank_dump","format_version":4,"new":1})", "newer release"},
       {R"({"type":"wavetank_dump","format_version":1})", "cut off"},
       {R"({"type":"end"})", "first line is missing"},
   }));
@@ -215,21 +215,27 @@ TEST_CASE("the size of a file, of a line and the number of descriptions are limi
   CHECK_THAT(error_of({}, std::string("\x1F\x8B\x08\0", 4)), Contains("it is not UTF-8 text"));
 }
 
-TEST_CASE("old records raise a warning unless their timestamps are shifted") {
+TEST_CASE("retention counts from the load, however old the records are") {
   const std::string file = record(0, "a", R"(,"timestamp_ms":1000)") +
                            record(1, "b", R"(,"timestamp_ms":61000)") +
                            record(2, "c", R"(,"timestamp_ms":-1)");
-  SECTION("retention deletes them") {
+  SECTION("they stay for the retention time") {
     DumpSim sim;
     sim.load(file);
-    CHECK_THAT(warnings_of(sim), Contains("Retention can delete loaded records of the topic 't'"));
+    sim.run(kHour_ns);
+    CHECK(sim.cluster.partition("t", 0)->log_start == 0);
+    sim.must("set_configs", R"("type":"topic","name":"t","configs":{"retention.ms":"1800000"})");
     sim.run(10 * kMinute_ns);
     CHECK(sim.cluster.partition("t", 0)->log_start == 3);
+    CHECK(warnings_of(sim) == "");
   }
-  SECTION("a strict cluster refuses them") {
+  SECTION("the load of an earlier release's recording keeps its meaning") {
     cluster::ClusterOptions options = DumpSim::default_options();
-    options.strict = true;
-    CHECK_THAT(DumpSim(options).load_error(file), Contains("Retention") && Contains("Nothing was loaded."));
+    options.loads_as_recorded = true;
+    DumpSim sim(options);
+    sim.load(file);
+    sim.run(10 * kMinute_ns);
+    CHECK(sim.cluster.partition("t", 0)->log_start == 3);
   }
   SECTION("shifted ones stay") {
     DumpSim sim;
@@ -361,9 +367,11 @@ TEST_CASE("a record line is stored as write_records stores it") {
   CHECK(warnings_of(loaded) == "");
 
   DumpSim of_version_1;
-  of_version_1.load(lines + topic);
+  of_version_1.load(R"({"type":"wavetank_dump","format_version":1})" + lines + topic + kEnd);
   CHECK(of_version_1.cluster.partition("t", 0)->leo == 6);
-  CHECK_THAT(warnings_of(of_version_1), Contains("go to partition 0 whatever their key"));
+  DumpSim without_header;
+  without_header.load(lines + topic);
+  CHECK(without_header.cluster.partition("t", 0)->leo < 6);
 }
 
 TEST_CASE("the output of kcat, rpk and kaf loads in any layout") {
@@ -387,55 +395,46 @@ TEST_CASE("the output of kcat, rpk and kaf loads in any layout") {
 TEST_CASE("bare values are JSON or lines of text") {
   DumpSim sim;
   sim.load("[{\"type\": \"a b\",\n \"sum\": 1.50}, \"text\", 7\n]", R"("topic":"t")");
-  sim.load("1,Ann\n\n{\n", R"("topic":"t")");
+  sim.load("1,Ann\n\n}\n", R"("topic":"t")");
   sim.must("add_client", R"("name":"c","kafka_consumer":{})");
   CHECK(sim.poll("c", R"(,"topic":"t")") ==
-        Texts{R"(0:{"type":"a b","sum":1.50})", "1:text", "2:7", "3:1,Ann", "4:{"});
+        Texts{R"(0:{"type":"a b","sum":1.50})", "1:text", "2:7", "3:1,Ann", "4:}"});
 }
 
-TEST_CASE("bare values with keys or a comment are refused with the cause, or raise a warning") {
+TEST_CASE("bare values with keys or a comment are refused with the cause") {
   const auto outcome = [](std::string_view text, std::optional<std::string> topic = "t") {
     cluster::dump::Parser parser(0, {}, {.topic = std::move(topic)});
     const Status status = parser.take(text, true);
-    const auto& doubts = parser.contents().doubted_lines;
-    return status.ok() ? (doubts.empty() ? "" : "warning: " + doubts.at("t"))
-                       : std::string(message_of(status));
+    return std::string(message_of(status));
   };
-  for (const char* const keyed :
-       {"{\"id\":1}\t{\"item\":\"tea\"}\n", "{\"id\":1}\ttea\n", "[1]\t[2]\n", "{\"id\":1} | {}\n",
-        "k1\t{\"item\":\"tea\"}\n", "CreateTime:17\tk1\ttea\n", "null\ttea\n"})
-    CHECK_THAT(outcome(keyed), Contains("line 1: ") && Contains("console consumer") && !Contains("warning"));
+  for (const char* const keyed : {"{\"id\":1}\t{\"item\":\"tea\"}\n", "{\"id\":1}\ttea\n", "[1]\t[2]\n",
+                                  "{\"id\":1} | {}\n", "k1\t{\"item\":\"tea\"}\n", "null\ttea\n"})
+    CHECK_THAT(outcome(keyed), Contains("line 1: ") && Contains("console consumer"));
   for (const char* const commented : {"# orders\n{\"id\":1}\n", "// a\n// b\n[\n1]\n", "/* a\n b */\n[{}]"}) {
-    CHECK_THAT(outcome(commented), Contains("line 1: The file begins with a comment"));
+    CHECK_THAT(outcome(commented), Contains("line 1: The line looks like a comment"));
     CHECK_THAT(outcome(commented, std::nullopt), Contains("line 1: The file begins with a comment"));
   }
-  CHECK_THAT(outcome("k1\ttea\n"), Contains("warning: line 1 has a tab"));
-  CHECK_THAT(outcome("k1:{\"id\":1}\n"), Contains("warning: line 1 has text before a JSON object"));
-  CHECK_THAT(outcome("# drinks\ntea\n"), Contains("warning: line 1 looks like a comment"));
-  CHECK_THAT(outcome("orders\n{\"id\":1}\n"), Contains("warning: line 2 looks like JSON"));
+  CHECK_THAT(outcome("k1\ttea\n"), Contains("line 1: The line has a tab"));
+  CHECK_THAT(outcome("k1:{\"id\":1}\n"), Contains("line 1: The line has text before a JSON object"));
+  CHECK_THAT(outcome("# drinks\ntea\n"), Contains("line 1: The line looks like a comment"));
+  CHECK_THAT(outcome("orders\n{\"id\":1}\n"), Contains("line 2: The line looks like JSON"));
   for (const char* const plain :
        {"tea\n[INFO] jam\n", "[\t{},\t{}\t]\t\n", "{} {} {}\n", "{\n\t\"a\":\t1\n}\n\t{}\n"})
     CHECK(outcome(plain).empty());
-  DumpSim sim;
-  sim.load("k1\ttea\n", R"("topic":"t")");
-  CHECK_THAT(warnings_of(sim),
-             Contains("Each whole line of the file is a value of the topic 't', although line 1"));
 }
 
-TEST_CASE("bare JSON that has keys or whole records is refused with the cause, or raises a warning") {
+TEST_CASE("bare JSON that has keys or whole records is refused with the cause") {
   const auto outcome = [](std::string_view text) {
     cluster::dump::Parser parser(0, {}, {.topic = "t"});
     const Status status = parser.take(text, true);
-    const auto& doubts = parser.contents().doubted_json;
-    return status.ok() ? (doubts.empty() ? "" : "warning: " + doubts.at("t"))
-                       : std::string(message_of(status));
+    return std::string(message_of(status));
   };
   const std::string pair = "{\"k\":1} {\"id\":1}\n";
   for (const char* const more :
        {"{\"k\":2} {\"id\":2}", "{\"k\":2}{\"k\":2,\"id\":2}", "{\"k\":2} null", "null 7"})
-    CHECK_THAT(outcome(pair + more), Contains("line 1: Each line has two values") && !Contains("warning"));
-  CHECK_THAT(outcome(pair), Contains("warning: each line has two"));
-  CHECK_THAT(outcome("{\"id\":1} {\"id\":2}\n{\"id\":3} {\"id\":4}"), Contains("warning: each line has two"));
+    CHECK_THAT(outcome(pair + more), Contains("line 1: Each line has two values"));
+  CHECK_THAT(outcome(pair), Contains("line 1: Each line has two"));
+  CHECK_THAT(outcome("{\"id\":1} {\"id\":2}\n{\"id\":3} {\"id\":4}"), Contains("line 1: Each line has two"));
   for (const char* const more : {"{\"id\":2}", "{} {} {} {}", "{}\n{}"}) CHECK(outcome(pair + more).empty());
 
   const std::string place = R"({"topic":"t","partition":0,"offset":0,)";
@@ -443,15 +442,11 @@ TEST_CASE("bare JSON that has keys or whole records is refused with the cause, o
              Contains("line 1: The object is a whole record, as kcat -J prints it. To load the records"));
   CHECK_THAT(outcome(R"({"type":"wavetank_dump"})"), Contains("line 1: The file is a dump."));
   CHECK_THAT(outcome(place + R"("timestamp":1,"value":"a"})"),
-             Contains("warning: line 1 looks like a whole record"));
+             Contains("line 1: The value looks like a whole record"));
   CHECK(outcome(R"({"topic":"weather","payload":"rain"})").empty());
 
-  CHECK_THAT(outcome("[1,2]\n[3,4]\n"), Contains("warning: line 2 is in a second array"));
+  CHECK_THAT(outcome("[1,2]\n[3,4]\n"), Contains("line 2: The value is in a second array"));
   CHECK(outcome("[[1,2],\n[3,4]]").empty());
-  DumpSim sim;
-  sim.load(pair, R"("topic":"t")");
-  CHECK_THAT(warnings_of(sim),
-             Contains("Each JSON value of the file is a value of the topic 't', although each"));
 }
 
 TEST_CASE("ignored fields and missing schemas raise warnings, and a registry's list supplies the schemas") {

@@ -125,7 +125,7 @@ TEST_CASE("options that cannot be are refused with a sentence, before anything b
   CHECK(refused([](auto& options) { options.cluster_id = "caf\xe9"; }));  // Latin-1
   CHECK(refused([](auto& options) {
     options.security_protocol = wavetank::SecurityProtocol::sasl_plaintext;
-    options.sasl_users = {{"alice", "p\xe4sswort"}};
+    options.sasl_users = {{"j\xf6rg", "his"}};
   }));
   CHECK(refused([](auto& options) { options.rate = 1e9; }));
   CHECK(refused([](auto& options) { options.rate = std::numeric_limits<double>::infinity(); }));

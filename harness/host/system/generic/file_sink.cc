@@ -10,7 +10,8 @@ FileSink::~FileSink() {
 }
 
 Status FileSink::write(std::span<const std::uint8_t> bytes) {
-  return write_plain(bytes);
+  const Status emptied = empty_once();
+  return emptied.ok() ? write_plain(bytes) : emptied;
 }
 
 }  // namespace wt::harness

@@ -33,7 +33,7 @@ std::uint64_t room_behind(std::uint64_t offset_bytes) {
 FileSink::~FileSink() {
   const std::uint64_t end_bytes = offset_bytes_ + used_bytes_;
   unmap();
-  if (regular_) (void)!::ftruncate(descriptor_, static_cast<off_t>(end_bytes));
+  if (is_emptied_) (void)!::ftruncate(descriptor_, static_cast<off_t>(end_bytes));
   close_own(descriptor_);
 }
 
@@ -66,6 +66,7 @@ int FileSink::map_next() {
 
 Status FileSink::write(std::span<const std::uint8_t> bytes) {
   if (!regular_) return write_plain(bytes);
+  if (Status emptied = empty_once(); !emptied.ok()) return emptied;
   while (!bytes.empty()) {
     if (window_ == nullptr || used_bytes_ == window_bytes_) {
       if (const int error = map_next(); error != 0) return failed(error);

@@ -36,16 +36,24 @@ std::string exclusive_or(std::string_view a, std::string_view b) {
   return out;
 }
 
+constexpr std::string_view kKeysMark = "stored key and server key: ";
+
 ScramCredential credential_of_salted(Mechanism mechanism, std::string_view salted_password, std::string salt,
                                      std::int32_t iterations) {
   const Digest digest = digest_of(mechanism);
-  const std::string client_key = hmac(digest, salted_password, "Client Key");
-  ScramCredential credential;
-  credential.salt = std::move(salt);
-  credential.stored_key = hash(digest, client_key);
-  credential.server_key = hmac(digest, salted_password, "Server Key");
-  credential.iterations = iterations;
-  return credential;
+  const std::size_t key_bytes = size_bytes(digest);
+  const bool is_stand_in =
+      salted_password.starts_with(kKeysMark) && salted_password.size() == kKeysMark.size() + 2 * key_bytes;
+  const std::string keys =
+      (is_stand_in ? std::string(salted_password) : stand_in_for_salted(mechanism, salted_password))
+          .substr(kKeysMark.size());
+  return {std::move(salt), keys.substr(0, key_bytes), keys.substr(key_bytes), iterations};
+}
+
+std::string stand_in_for_salted(Mechanism mechanism, std::string_view salted_password) {
+  const Digest digest = digest_of(mechanism);
+  return std::string(kKeysMark) + hash(digest, hmac(digest, salted_password, "Client Key")) +
+         hmac(digest, salted_password, "Server Key");
 }
 
 ScramCredential credential_of(Mechanism mechanism, std::string_view password, std::string salt,

@@ -16,6 +16,9 @@ std::string exclusive_or(std::string_view a, std::string_view b);
 // What a server keeps of a password; the salted one is what clients send to set a credential.
 ScramCredential credential_of_salted(Mechanism mechanism, std::string_view salted_password, std::string salt,
                                      std::int32_t iterations);
+// Returns a text from which credential_of_salted() makes the same credential, but with which nobody can log
+// in.
+std::string stand_in_for_salted(Mechanism mechanism, std::string_view salted_password);
 ScramCredential credential_of(Mechanism mechanism, std::string_view password, std::string salt,
                               std::int32_t iterations);
 

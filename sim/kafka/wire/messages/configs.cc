@@ -40,7 +40,7 @@ WT_MESSAGE(DescribeConfigsResponse, 1, 4, 4,
 
 WT_STRUCT(AlterConfigsRequest::AlterableConfig,
     WT_FIELD(name),
-    WT_FIELD(value).or_null());
+    WT_FIELD(value).or_null().holds(schema::Secret::config_value));
 WT_STRUCT(AlterConfigsRequest::AlterConfigsResource,
     WT_FIELD(resource_type),
     WT_FIELD(resource_name),
@@ -61,7 +61,7 @@ WT_MESSAGE(AlterConfigsResponse, 0, 2, 2,
 WT_STRUCT(IncrementalAlterConfigsRequest::AlterableConfig,
     WT_FIELD(name),
     WT_FIELD(config_operation),
-    WT_FIELD(value).or_null());
+    WT_FIELD(value).or_null().holds(schema::Secret::config_value));
 WT_STRUCT(IncrementalAlterConfigsRequest::AlterConfigsResource,
     WT_FIELD(resource_type),
     WT_FIELD(resource_name),

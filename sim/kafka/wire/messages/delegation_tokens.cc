@@ -25,11 +25,11 @@ WT_MESSAGE(CreateDelegationTokenResponse, 1, 3, 2,
     WT_FIELD(expiry_timestamp_ms),
     WT_FIELD(max_timestamp_ms),
     WT_FIELD(token_id),
-    WT_FIELD(hmac),
+    WT_FIELD(hmac).holds(schema::Secret::opaque),
     WT_FIELD(throttle_time_ms));
 
 WT_MESSAGE(RenewDelegationTokenRequest, 1, 2, 2,
-    WT_FIELD(hmac),
+    WT_FIELD(hmac).holds(schema::Secret::opaque),
     WT_FIELD(renew_period_ms));
 
 WT_MESSAGE(RenewDelegationTokenResponse, 1, 2, 2,
@@ -38,7 +38,7 @@ WT_MESSAGE(RenewDelegationTokenResponse, 1, 2, 2,
     WT_FIELD(throttle_time_ms));
 
 WT_MESSAGE(ExpireDelegationTokenRequest, 1, 2, 2,
-    WT_FIELD(hmac),
+    WT_FIELD(hmac).holds(schema::Secret::opaque),
     WT_FIELD(expiry_time_period_ms));
 
 WT_MESSAGE(ExpireDelegationTokenResponse, 1, 2, 2,
@@ -64,7 +64,7 @@ WT_STRUCT(DescribeDelegationTokenResponse::DescribedDelegationToken,
     WT_FIELD(expiry_timestamp),
     WT_FIELD(max_timestamp),
     WT_FIELD(token_id),
-    WT_FIELD(hmac),
+    WT_FIELD(hmac).holds(schema::Secret::opaque),
     WT_FIELD(renewers));
 WT_MESSAGE(DescribeDelegationTokenResponse, 1, 3, 2,
     WT_FIELD(error_code),

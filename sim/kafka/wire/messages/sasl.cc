@@ -15,7 +15,7 @@ WT_MESSAGE(SaslHandshakeResponse, 0, 1, kNeverFlexible,
     WT_FIELD(mechanisms));
 
 WT_MESSAGE(SaslAuthenticateRequest, 0, 2, 2,
-    WT_FIELD(auth_bytes));
+    WT_FIELD(auth_bytes).holds(schema::Secret::sasl_message));
 
 WT_MESSAGE(SaslAuthenticateResponse, 0, 2, 2,
     WT_FIELD(error_code),

@@ -31,7 +31,7 @@ WT_STRUCT(AlterUserScramCredentialsRequest::ScramCredentialUpsertion,
     WT_FIELD(mechanism),
     WT_FIELD(iterations),
     WT_FIELD(salt),
-    WT_FIELD(salted_password));
+    WT_FIELD(salted_password).holds(schema::Secret::salted_password));
 WT_MESSAGE(AlterUserScramCredentialsRequest, 0, 0, 0,
     WT_FIELD(deletions),
     WT_FIELD(upsertions));

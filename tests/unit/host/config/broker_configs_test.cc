@@ -190,7 +190,7 @@ TEST_CASE("lines that are common in tests' properties start a cluster, each with
   const SessionOptions options = configured(lines);
   for (const auto& line : lines) CHECK_THAT(options.cluster.warnings.at(line.first), Contains(line.first));
   CHECK_THAT(options.cluster.warnings.at("port"), Contains("older release"));
-  CHECK_THAT(cluster::to_json(options.cluster), !Contains("secret"));
+  CHECK_THAT(cluster::to_json(simulated_options(options)), !Contains("secret"));
   CHECK_THAT(started(options)->query(R"({"get":"warnings"})"), Contains("'num.io.threads' has no effect"));
   SessionOptions strict = options;
   strict.cluster.strict = true;

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/host/config/key_stores.h"
+#include "harness/host/config/security_settings.h"
 #include "sim/formats/text/base64.h"
 #include "tests/catch.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
@@ -74,12 +74,22 @@ std::string on_one_line(std::string text) {
   return text;
 }
 
-SessionOptions with_stores(const KeyConfigs& configs) {
+SessionOptions with_configs(const KeyConfigs& configs, cluster::SecurityProtocol protocol) {
   SessionOptions options;
-  options.cluster.security.protocol = cluster::SecurityProtocol::ssl;
+  options.cluster.security.protocol = protocol;
   for (const auto& [key, value] : configs) REQUIRE(apply_broker_config(options, key, value).ok());
-  settle_key_stores(options);
   return options;
+}
+
+SessionOptions with_stores(const KeyConfigs& configs) {
+  SessionOptions options = with_configs(configs, cluster::SecurityProtocol::ssl);
+  REQUIRE(settle_security(options).ok());
+  return options;
+}
+
+std::string refusal_of(const KeyConfigs& configs, cluster::SecurityProtocol protocol) {
+  SessionOptions options = with_configs(configs, protocol);
+  return std::string(message_of(settle_security(options)));
 }
 
 // Returns whether a client that trusts `ca` and shows the client certificate of `own` completes a handshake.
@@ -141,32 +151,63 @@ TEST_CASE("a broker shows the certificate of its key store and checks clients wi
     CHECK(options.cluster.warnings == KeyConfigs());
     CHECK(shakes_hands(options.tls, made.ca, made));
     CHECK_FALSE(shakes_hands(options.tls, made.ca, other));
-    CHECK_THAT(cluster::to_json(options.cluster), !Catch::Contains("changeit") && !Catch::Contains("BEGIN"));
-    for (const auto& [key, value] : prepared(options).cluster.static_configs)
-      CHECK_THAT(value, !Catch::Contains("changeit") && !Catch::Contains("BEGIN"));
+    CHECK_THAT(cluster::to_json(simulated_options(options)),
+               !Catch::Contains("changeit") && !Catch::Contains("BEGIN"));
   }
 }
 
-TEST_CASE("a key store that cannot be used raises a warning that names the cause") {
+TEST_CASE("a key store that cannot be used keeps the cluster from starting, and the error names the cause") {
   const Certificates made = make_certificates({}).value();
   const KeyFile keys("keys", pkcs12_of(made.server_certificate, made.server_key));
   const KeyFile jks("jks", "\xfe\xed\xfe\xed");
   const KeyFile no_key("no-key", made.ca);
-  const auto warning = [](const std::string& path, KeyConfigs configs = {}) {
+  const auto refusal = [](const std::string& path, KeyConfigs configs = {}) {
     configs["ssl.keystore.location"] = path;
-    SessionOptions options = with_stores(configs);
-    CHECK(options.tls.certificate_file.empty());
-    return options.cluster.warnings["ssl.keystore.location"];
+    return refusal_of(configs, cluster::SecurityProtocol::ssl);
   };
-  CHECK_THAT(warning(keys.path + ".missing"), Catch::Contains("No such file"));
-  CHECK_THAT(warning(keys.path, {{"ssl.keystore.password", "wrong"}}), Catch::Contains("password is wrong"));
-  CHECK_THAT(warning(jks.path), Catch::Contains("JKS format"));
-  CHECK_THAT(warning(no_key.path), Catch::Contains("not in the PKCS12 format"));
-  CHECK_THAT(warning(no_key.path, {{"ssl.keystore.type", "PEM"}}), Catch::Contains("no private key"));
-  CHECK_THAT(warning(keys.path, {{"ssl.keystore.type", "PEM"}}), Catch::Contains("no certificate"));
+  CHECK_THAT(refusal(keys.path + ".missing"), Catch::Contains("No such file"));
+  CHECK_THAT(refusal(keys.path, {{"ssl.keystore.password", "wrong"}}), Catch::Contains("password is wrong"));
+  CHECK_THAT(refusal(jks.path), Catch::Contains("JKS format"));
+  CHECK_THAT(refusal(no_key.path), Catch::Contains("not in the PKCS12 format"));
+  CHECK_THAT(refusal(no_key.path, {{"ssl.keystore.type", "PEM"}}), Catch::Contains("no private key"));
+  CHECK_THAT(refusal(keys.path, {{"ssl.keystore.type", "PEM"}}), Catch::Contains("no certificate"));
   CHECK_THAT(
       with_stores({{"ssl.truststore.location", keys.path}}).cluster.warnings["ssl.truststore.location"],
       Catch::Contains("not asked for certificates"));
+  CHECK(refusal("", {{"ssl.keystore.password", "left over"}}).empty());
+}
+
+TEST_CASE("a security setting that cannot be applied keeps the cluster from starting") {
+  const std::string jwks = "sasl.oauthbearer.jwks.endpoint.url";
+  const std::string prefix = "listener.name.sasl_ssl.oauthbearer.";
+  const KeyConfigs lines = {
+      {jwks, "https://login.invalid/keys"},
+      {prefix + jwks, "file:/missing"},
+      {prefix + "sasl.oauthbearer.expected.audience", "shop"},
+      {prefix + "sasl.server.callback.handler.class",
+       "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler"},
+      {"listener.name.sasl_ssl.plain.sasl.server.callback.handler.class", "shop.Ldap"},
+      {"principal.builder.class", "shop.Principals"},
+      {"ssl.engine.factory.class", "shop.Engines"}};
+  for (const auto& [key, value] : lines) {
+    CHECK_THAT(refusal_of({{key, value}}, cluster::SecurityProtocol::sasl_ssl),
+               Catch::Contains("'" + key + "' cannot be applied"));
+    CHECK(refusal_of({{key, ""}}, cluster::SecurityProtocol::sasl_ssl).empty());
+    CHECK(refusal_of({{key, value}}, cluster::SecurityProtocol::plaintext).empty());
+  }
+  CHECK_THAT(refusal_of({{"ssl.client.auth", "required"}, {"ssl.truststore.location", "/missing"}},
+                        cluster::SecurityProtocol::ssl),
+             Catch::Contains("'ssl.truststore.location' cannot be applied"));
+  CHECK_THAT(refusal_of({{"listeners", "A://:0,B://:0"},
+                         {"listener.security.protocol.map", "A:SSL,B:SSL"},
+                         {"inter.broker.listener.name", "A"},
+                         {"listener.name.a.ssl.client.auth", "required"},
+                         {"listener.name.b.ssl.client.auth", "none"}},
+                        cluster::SecurityProtocol::ssl),
+             Catch::Contains("another line asks for less"));
+  CHECK_THAT(refusal_of({{"authorizationEnabled", "true"}, {"authorizationProvider", "shop.Rights"}},
+                        cluster::SecurityProtocol::plaintext),
+             Catch::Contains("'authorizationProvider' cannot be applied"));
 }
 
 std::string in_base64url(const std::string& bytes) {

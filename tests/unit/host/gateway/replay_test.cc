@@ -175,7 +175,9 @@ TEST_CASE("two runs do not write one recording, and only its owner reads it") {
         std::filesystem::perms::none);
 #endif
   CHECK(FileSink::create(path).ok());
-  CHECK(std::filesystem::file_size(path) == 0);
+  CHECK(std::filesystem::file_size(path) == 3);
+  CHECK(FileSink::create(path).value()->write(Slice::copy_of("a").bytes()).ok());
+  CHECK(std::filesystem::file_size(path) == 1);
   std::remove(path.c_str());
 }
 

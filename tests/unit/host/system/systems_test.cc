@@ -5,7 +5,7 @@
 #include "harness/core/journal/reader.h"
 #include "harness/host/config/named_options.h"
 #include "harness/host/system/child.h"
-#include "harness/host/system/data_files.h"
+#include "harness/host/system/output_file.h"
 #include "harness/host/system/scratch.h"
 #include "harness/host/system/this_process.h"
 #include "tests/catch.h"
@@ -34,7 +34,7 @@ TEST_CASE("files may have spaces and any letters in their paths") {
     first.dump(dump);
     first.create_topic("orders");
     first.dump(dump);
-    const auto held = DumpFile::open(dump);
+    const auto held = OutputFile::open(dump, FileKind::dump, Audience::owner);
     CHECK_THROWS_WITH(first.dump(dump), Contains("another cluster is using it"));
   }
   CHECK(std::distance(std::filesystem::directory_iterator(to_path(folder.path())), {}) == 2);

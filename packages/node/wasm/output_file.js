@@ -1,4 +1,4 @@
-// The file of --data, which only one cluster may use and which is replaced as a whole.
+// A file that only one run may write, and that is replaced as a whole.
 'use strict';
 const fs = require('node:fs');
 const {dirname} = require('node:path');
@@ -61,41 +61,39 @@ function overwrite(target, source) {
   }
 }
 
-class DataFile {
+class OutputFile {
   #locks;
   #warn;
-  #target = '';
+  #target;
   #kept = '';
 
   /**
+   * @param {string} target It is the path that `locks` has taken.
    * @param {import('./locks.js').Locks} locks
    * @param {(sentence: string) => void} warn
    */
-  constructor(locks, warn) {
+  constructor(target, locks, warn) {
+    this.#target = target;
     this.#locks = locks;
     this.#warn = warn;
+    if (fs.existsSync(target)) withFile(target, settle);
   }
-
-  get isClaimed() { return this.#target !== ''; }
 
   get #written() { return `${this.#target}.wavetank-new`; }
 
   /**
-   * Returns false for a pipe or a device.
-   * @param {string} path
+   * Records may be private, so the new file is never more readable than the one that it replaces.
+   * @param {number} mode
    */
-  claim(path) {
-    this.#target = this.#locks.take(path) ?? '';
-    if (fs.existsSync(this.#target)) withFile(this.#target, settle);
-    return this.#target !== '';
-  }
-
-  // Records may be private, so the new file is never more readable than the one that it replaces.
-  begin() {
+  begin(mode) {
     fs.mkdirSync(dirname(this.#target), {recursive: true});
     fs.rmSync(this.#written, {force: true});
-    return fs.openSync(this.#written, 'wx', fs.existsSync(this.#target) ? 0o600 : 0o666);
+    return fs.openSync(this.#written, 'wx', fs.existsSync(this.#target) ? 0o600 : mode);
   }
+
+  openEnd() { return fs.openSync(this.#target, 'a'); }
+
+  release() { this.#locks.release(this.#target); }
 
   /**
    * @param {number} descriptor
@@ -113,7 +111,7 @@ class DataFile {
     } catch (error) {
       const kept = this.#kept || `${this.#target}.wavetank-${Date.now()}`;
       fs.renameSync(this.#written, kept);
-      if (!this.#kept) this.#warn(`The complete dump is in '${kept}'.`);
+      if (!this.#kept) this.#warn(`The complete file is in '${kept}'.`);
       this.#kept = kept;
       throw error;
     }
@@ -137,4 +135,4 @@ class DataFile {
   }
 }
 
-module.exports = {DataFile};
+module.exports = {OutputFile};

@@ -1,4 +1,4 @@
-// The parts of DumpFile for Windows, where a file cannot be renamed while it is open.
+// The parts of OutputFile for Windows, where a file cannot be renamed while it is open.
 #include <fcntl.h>
 #include <io.h>
 
@@ -7,9 +7,9 @@
 #include <filesystem>
 
 #include "harness/core/journal/paths.h"
-#include "harness/host/system/data_files.h"
 #include "harness/host/system/file_names.h"
 #include "harness/host/system/files.h"
+#include "harness/host/system/output_file.h"
 #include "harness/host/system/overwriting.h"
 #include "harness/host/system/windows/win32.h"
 
@@ -31,26 +31,22 @@ bool move_over(const std::string& source, const std::string& target) {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<DumpFile>> DumpFile::open(const std::string& path) {
-  std::unique_ptr<DumpFile> file(new DumpFile(path));
-  if (path.empty()) return file->failure("the name is empty");
+Status OutputFile::claim() {
   std::error_code error;
-  const std::string target = absolute_path(path, error).string();
-  if (error) return file->failure(error.message());
-  if (target.starts_with(R"(\\.\)")) return file;  // It is a device or a pipe.
-  if (std::filesystem::is_directory(to_path(target), error)) return file->failure("it is a directory");
-  if (::_waccess(to_wide(target).c_str(), W_OK) != 0 && errno != ENOENT)
-    return file->failure(std::strerror(errno));
-  file->target_ = target;
+  const std::string target = absolute_path(path_, error).string();
+  if (error) return failure(error.message());
+  if (target.starts_with(R"(\\.\)")) return ok_status();  // It is a device or a pipe.
+  if (std::filesystem::is_directory(to_path(target), error)) return failure("it is a directory");
+  if (::_waccess(to_wide(target).c_str(), W_OK) != 0 && errno != ENOENT) return failure(std::strerror(errno));
+  target_ = target;
   // The system deletes this file with its last descriptor, also after a crash.
-  file->lock_ = open_file(target + kLockSuffix, O_RDWR | O_CREAT | _O_TEMPORARY);
-  if (file->lock_ < 0) return file->failure(std::strerror(errno));
-  if (!try_lock_file(file->lock_)) return file->failure(kInUse);
-  if (Status claimed = file->claim_existing(); !claimed.ok()) return claimed;
-  return file;
+  lock_ = open_file(target + kLockSuffix, O_RDWR | O_CREAT | _O_TEMPORARY);
+  if (lock_ < 0) return failure(std::strerror(errno));
+  if (!try_lock_file(lock_)) return failure(kInUse);
+  return claim_existing();
 }
 
-Status DumpFile::claim_existing() {
+Status OutputFile::claim_existing() {
   const int target = open_file(target_, O_RDWR);
   if (target < 0) return ok_status();
   Status status = settle_overwriting(target) ? ok_status() : failure(std::strerror(errno));
@@ -58,17 +54,17 @@ Status DumpFile::claim_existing() {
   return status;
 }
 
-DumpFile::~DumpFile() {
+OutputFile::~OutputFile() {
   if (lock_ >= 0) close_file(lock_);
 }
 
-StatusOr<int> DumpFile::begin() {
+StatusOr<int> OutputFile::begin() {
   if (is_regular()) written_ = target_ + ".wavetank-XXXXXX";
   const int descriptor = is_regular() ? create_unique_file(written_) : open_file(path_, O_WRONLY);
   return descriptor < 0 ? StatusOr<int>(failure(std::strerror(errno))) : descriptor;
 }
 
-Status DumpFile::end(int descriptor, bool is_complete) {
+Status OutputFile::end(int descriptor, bool is_complete) {
   Status status;
   if (is_regular() && is_complete && ::_commit(descriptor) != 0) status = failure(std::strerror(errno));
   const bool is_wanted = is_regular() && is_complete && status.ok();
@@ -88,7 +84,16 @@ Status DumpFile::end(int descriptor, bool is_complete) {
   return status;
 }
 
-bool DumpFile::copy_into_place(int descriptor) const {
+void OutputFile::sync(int descriptor) const {
+  ::_commit(descriptor);
+}
+
+StatusOr<int> OutputFile::open_end() const {
+  const int descriptor = open_file(target_, O_WRONLY | O_APPEND);
+  return descriptor < 0 ? StatusOr<int>(failure(std::strerror(errno))) : descriptor;
+}
+
+bool OutputFile::copy_into_place(int descriptor) const {
   const int target = open_file(target_, O_RDWR);
   if (target < 0) return false;
   const bool is_copied = overwrite_file(target, descriptor);
@@ -96,10 +101,10 @@ bool DumpFile::copy_into_place(int descriptor) const {
   return is_copied;
 }
 
-Status DumpFile::keep_elsewhere(const std::string& reason) {
+Status OutputFile::keep_elsewhere(const std::string& reason) {
   // One name serves all failed saves of a run.
   if (kept_.empty() || !move_over(written_, kept_)) kept_ = written_;
-  return failure(reason + ". The complete dump is in '" + kept_ + "'");
+  return failure_with_copy(reason);
 }
 
 }  // namespace wt::harness

@@ -1,4 +1,4 @@
-// The parts of DumpFile for POSIX. Windows and the WebAssembly module have their own.
+// The parts of OutputFile for POSIX. Windows and the WebAssembly module have their own.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,8 +10,8 @@
 
 #include <sys/mman.h>
 #include <cstdlib>
-#include "harness/host/system/data_files.h"
 #include "harness/host/system/files.h"
+#include "harness/host/system/output_file.h"
 #include "harness/host/system/overwriting.h"
 
 namespace wt::harness {
@@ -33,6 +33,13 @@ std::string without_links(std::filesystem::path path) {
   return no_link ? path : absolute;
 }
 
+// Such a path, like /dev/stdout, may lead to a log file that the shell has opened.
+bool names_descriptor(const std::string& path) {
+  std::error_code ignored;
+  return path.starts_with("/dev/fd/") || ((path.starts_with("/dev/std") || path.starts_with("/proc/")) &&
+                                          std::filesystem::is_symlink(path, ignored));
+}
+
 // Creates a file that only its owner can read, and completes `path` to its name.
 int create_unique(std::string& path) {
   path += ".wavetank-XXXXXX";
@@ -41,23 +48,20 @@ int create_unique(std::string& path) {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<DumpFile>> DumpFile::open(const std::string& path) {
-  std::unique_ptr<DumpFile> file(new DumpFile(path));
-  if (path.empty()) return file->failure("the name is empty");
+Status OutputFile::claim() {
   struct stat existing = {};
-  if (::stat(path.c_str(), &existing) == 0) {
-    if (S_ISDIR(existing.st_mode)) return file->failure("it is a directory");
-    if (::access(path.c_str(), W_OK) != 0) return file->failure(std::strerror(errno));
-    if (!S_ISREG(existing.st_mode)) return file;
+  if (::stat(path_.c_str(), &existing) == 0) {
+    if (S_ISDIR(existing.st_mode)) return failure("it is a directory");
+    if (::access(path_.c_str(), W_OK) != 0) return failure(std::strerror(errno));
+    if (!S_ISREG(existing.st_mode) || names_descriptor(path_)) return ok_status();
   }
-  file->target_ = without_links(path);
-  if (Status locked = file->lock(); !locked.ok()) return locked;
-  if (Status claimed = file->claim_existing(); !claimed.ok()) return claimed;
-  return file;
+  target_ = without_links(path_);
+  if (Status locked = lock(); !locked.ok()) return locked;
+  return claim_existing();
 }
 
 // The file itself cannot hold the lock, because it is replaced. The system releases the lock after a crash.
-Status DumpFile::lock() {
+Status OutputFile::lock() {
   const std::string lock_path = target_ + kLockSuffix;
   while (lock_ < 0) {
     const int descriptor = ::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
@@ -84,25 +88,25 @@ Status DumpFile::lock() {
   return ok_status();
 }
 
-Status DumpFile::claim_existing() {
+Status OutputFile::claim_existing() {
   own_lock_ = ::open(target_.c_str(), O_RDWR | O_CLOEXEC);
   if (own_lock_ < 0) return ok_status();
   if (!try_lock_file(own_lock_) && errno == EWOULDBLOCK) return failure(kInUse);
   return settle_overwriting(own_lock_) ? ok_status() : failure(std::strerror(errno));
 }
 
-DumpFile::~DumpFile() {
+OutputFile::~OutputFile() {
   if (own_lock_ >= 0) ::close(own_lock_);
   if (lock_ < 0) return;
   ::unlink((target_ + kLockSuffix).c_str());
   ::close(lock_);
 }
 
-StatusOr<int> DumpFile::begin() {
+StatusOr<int> OutputFile::begin() {
   namespace fs = std::filesystem;
   int descriptor = -1;
   if (!is_regular()) {
-    descriptor = ::open(path_.c_str(), O_WRONLY | O_CLOEXEC);
+    descriptor = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
     return descriptor < 0 ? StatusOr<int>(failure(std::strerror(errno))) : descriptor;
   }
   std::error_code ignored;
@@ -111,7 +115,7 @@ StatusOr<int> DumpFile::begin() {
     written_ = target_ + kNewSuffix;
     ::unlink(written_.c_str());
     // Records may be private, so the new file is never more readable than the one that it replaces.
-    const mode_t mode = fs::exists(target_, ignored) ? 0600 : 0666;
+    const mode_t mode = audience_ == Audience::owner || fs::exists(target_, ignored) ? 0600 : 0666;
     descriptor = ::open(written_.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_EXCL, mode);
   }
   if (descriptor < 0) {
@@ -127,8 +131,8 @@ StatusOr<int> DumpFile::begin() {
   return descriptor < 0 ? StatusOr<int>(failure(std::strerror(errno))) : descriptor;
 }
 
-Status DumpFile::end(int descriptor, bool is_complete) {
-  // The two folders take turns for as long as dumps fail.
+Status OutputFile::end(int descriptor, bool is_complete) {
+  // The two folders take turns for as long as writing fails.
   was_abandoned_ = !is_complete && !was_abandoned_;
   Status status;
   if (is_regular() && is_complete) {
@@ -145,7 +149,16 @@ Status DumpFile::end(int descriptor, bool is_complete) {
   return status;
 }
 
-Status DumpFile::keep_elsewhere(const std::string& reason) {
+void OutputFile::sync(int descriptor) const {
+  ::fsync(descriptor);
+}
+
+StatusOr<int> OutputFile::open_end() const {
+  const int descriptor = open_file(target_, O_WRONLY | O_APPEND);
+  return descriptor < 0 ? StatusOr<int>(failure(std::strerror(errno))) : descriptor;
+}
+
+Status OutputFile::keep_elsewhere(const std::string& reason) {
   if (written_.empty()) return failure(reason);
   // One name serves all failed saves of a run, and no later run takes it.
   if (kept_.empty() || std::rename(written_.c_str(), kept_.c_str()) != 0) {
@@ -155,11 +168,12 @@ Status DumpFile::keep_elsewhere(const std::string& reason) {
     if (unique >= 0) ::close(unique);
     if (unique < 0 || std::rename(written_.c_str(), kept_.c_str()) != 0) kept_ = written_;
   }
-  return failure(reason + ". The complete dump is in '" + kept_ + "'");
+  return failure_with_copy(reason);
 }
 
-bool DumpFile::copy_into_place(int descriptor) const {
-  const int target = ::open(target_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+bool OutputFile::copy_into_place(int descriptor) const {
+  const int target =
+      ::open(target_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, audience_ == Audience::owner ? 0600 : 0666);
   if (target < 0) return false;
   const bool is_copied = overwrite_file(target, descriptor);
   const int error = errno;
@@ -169,14 +183,17 @@ bool DumpFile::copy_into_place(int descriptor) const {
 }
 
 // Returns false if the file would not stay what it is, or cannot be renamed onto.
-bool DumpFile::rename_into_place(int descriptor) const {
-  // A dump in the temporary folder must stay private.
+bool OutputFile::rename_into_place(int descriptor) const {
+  // A file in the temporary folder must stay private.
   if (lock_ < 0 || !written_.ends_with(kNewSuffix)) return false;
   struct stat former = {};
-  if (::stat(target_.c_str(), &former) == 0 && (!S_ISREG(former.st_mode) || former.st_nlink > 1 ||
-                                                ::fchown(descriptor, former.st_uid, former.st_gid) != 0 ||
-                                                ::fchmod(descriptor, former.st_mode & 07777) != 0))
+  const bool replaces = ::stat(target_.c_str(), &former) == 0;
+  if (replaces && (!S_ISREG(former.st_mode) || former.st_nlink > 1 ||
+                   ::fchown(descriptor, former.st_uid, former.st_gid) != 0 ||
+                   ::fchmod(descriptor, former.st_mode & 07777) != 0))
     return false;
+  // A fixture waits for its ready file, and a power failure costs nothing that a new file of this kind has.
+  if (!replaces && kind_ == FileKind::other) return std::rename(written_.c_str(), target_.c_str()) == 0;
   if (::fsync(descriptor) != 0 || std::rename(written_.c_str(), target_.c_str()) != 0) return false;
   // Without this, a power failure could bring the former file back.
   const int directory = ::open(std::filesystem::path(target_).parent_path().c_str(), O_RDONLY | O_CLOEXEC);

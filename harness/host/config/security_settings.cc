@@ -1,0 +1,145 @@
+#include "harness/host/config/security_settings.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "harness/host/config/key_stores.h"
+#include "sim/cluster/security_listeners.h"
+#include "sim/config/broker_checks.h"
+#include "sim/config/listener_prefix.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/formats/token/token.h"
+#include "sim/kafka/security/sasl/key_set.h"
+
+namespace wt::harness {
+namespace {
+
+using Listeners = std::vector<cluster::ListenerConfig>;
+
+constexpr std::string_view kKeySetUrl = config::broker::kSaslOauthbearerJwksEndpointUrl.name;
+
+Status cannot_apply(const std::string& key, const std::string& why) {
+  return make_status(StatusCode::kInvalidArgument,
+                     absl::StrCat("The security setting '", key, "' cannot be applied, because ", why,
+                                  ". To start without it, give it an empty value."));
+}
+
+std::string static_config(const SessionOptions& options, std::string_view key) {
+  const auto found = options.cluster.static_configs.find(std::string(key));
+  return found == options.cluster.static_configs.end() ? "" : found->second;
+}
+
+bool offers_tokens(const cluster::SecurityOptions& security) {
+  const auto is_oauth = [](const std::string& text) { return text.find("OAUTHBEARER") != std::string::npos; };
+  const auto enables_oauth = [&](const auto& config) {
+    return config.first.ends_with(config::broker::kSaslEnabledMechanisms.name) && is_oauth(config.second);
+  };
+  return security.mechanisms.empty() || std::ranges::any_of(security.mechanisms, is_oauth) ||
+         std::ranges::any_of(security.configs, enables_oauth);
+}
+
+// Returns why the config would have no effect on tokens that it is to check, or an empty text.
+std::string obstacle_to_token_check(const SessionOptions& options, const std::string& key,
+                                    const std::string& value) {
+  const std::string_view name = config::split_listener_prefix(key).name;
+  const bool has_own_key = options.cluster.security.users.contains(std::string(kTokenPrefix));
+  const bool has_key = has_own_key || !static_config(options, kafka::sasl::kKeySetConfig).empty();
+  const bool checks_claims = name == config::broker::kSaslOauthbearerExpectedAudience.name ||
+                             name == config::broker::kSaslOauthbearerExpectedIssuer.name;
+  if (key != name && (checks_claims || (name == kKeySetUrl && !has_own_key)) &&
+      value != static_config(options, name))
+    return "all listeners share '" + std::string(name) + "', which needs this value too";
+  if (key == kKeySetUrl && !has_key) {
+    const std::string& warning = options.cluster.warnings.at(key);
+    const std::size_t cause_at = warning.find("because ") + std::string_view("because ").size();
+    return warning.substr(cause_at, warning.size() - 1 - cause_at);
+  }
+  if (name == config::kSaslServerHandlerClass && value.ends_with(".OAuthBearerValidatorCallbackHandler") &&
+      !has_key && static_config(options, kKeySetUrl).empty())
+    return "it has no keys; set " + std::string(kKeySetUrl) + " without a listener's prefix, or --token-key";
+  return "";
+}
+
+Status check_kafka_config(const SessionOptions& options, const Listeners& listeners, const std::string& key,
+                          const std::string& value) {
+  const config::PrefixedName parts = config::split_listener_prefix(key);
+  const auto is_for = [&](bool (*has_feature)(cluster::SecurityProtocol)) {
+    return std::ranges::any_of(listeners, [&](const cluster::ListenerConfig& listener) {
+      return has_feature(listener.protocol) &&
+             (parts.listener.empty() || config::equals_ignoring_case(listener.name, parts.listener));
+    });
+  };
+  const bool has_sasl = is_for(cluster::uses_sasl);
+  const bool has_tls = is_for(cluster::uses_tls);
+  const bool checks_tokens = has_sasl && offers_tokens(options.cluster.security);
+  const bool names_guard = ((has_sasl || has_tls) && parts.name == config::kPrincipalBuilderClass) ||
+                           (has_sasl && parts.name == config::kSaslServerHandlerClass) ||
+                           (has_tls && parts.name == config::kSslEngineFactoryClass) ||
+                           (checks_tokens && parts.name == config::kJwtValidatorClass);
+  if (names_guard && !value.starts_with("org.apache.kafka."))
+    return cannot_apply(key, "Wavetank runs no Java class");
+  const std::string obstacle = checks_tokens ? obstacle_to_token_check(options, key, value) : "";
+  return obstacle.empty() ? ok_status() : cannot_apply(key, obstacle);
+}
+
+Status check_client_auth(const SessionOptions& options, const Listeners& listeners) {
+  const config::Map lines(options.cluster.static_configs.begin(), options.cluster.static_configs.end());
+  const config::Def& def = config::broker::kSslClientAuth;
+  for (const cluster::ListenerConfig& listener : listeners) {
+    if (!cluster::uses_tls(listener.protocol) || options.tls.client_auth == ClientAuth::required) continue;
+    const config::Resolver configs = config::Resolver(lines).with_listener(listener.name);
+    const std::optional<config::Origin> own =
+        cluster::uses_sasl(listener.protocol) ? configs.find_with_prefix(def) : configs.find(def);
+    if (!own || own->value != "required") continue;
+    return make_status(StatusCode::kInvalidArgument,
+                       "The security setting '" + std::string(own->key) +
+                           "' cannot be applied, because all listeners share it, and another line asks for "
+                           "less. Give them one value.");
+  }
+  return ok_status();
+}
+
+Status check_pulsar_settings(const SessionOptions& options) {
+  const std::string provider = static_config(options, "authorizationProvider");
+  if (static_config(options, "authorizationEnabled") == "true" && !provider.empty() &&
+      !provider.ends_with(".PulsarAuthorizationProvider"))
+    return cannot_apply("authorizationProvider", "Wavetank runs no Java class");
+  const bool has_tls = options.cluster.security.tls() ||
+                       !static_config(options, "brokerServicePortTls").empty() ||
+                       !static_config(options, "webServicePortTls").empty();
+  if (has_tls && static_config(options, "tlsEnabledWithKeyStore") == "true" &&
+      options.tls.certificate_file.empty()) {
+    return make_status(
+        StatusCode::kInvalidArgument,
+        "The security setting 'tlsEnabledWithKeyStore' cannot be applied, because Pulsar's ports "
+        "take only PEM files. Set it to false, or give tlsCertificateFilePath and tlsKeyFilePath.");
+  }
+  return ok_status();
+}
+
+}  // namespace
+
+Status settle_security(SessionOptions& options) {
+  if (const auto [key, why] = settle_key_stores(options); !key.empty()) return cannot_apply(key, why);
+  // validate() names what is wrong with the listeners.
+  const Listeners listeners = cluster::listeners_of(options.cluster.security).value_or(Listeners());
+  for (const auto& [key, value] : options.cluster.static_configs) {
+    if (value.empty()) continue;
+    if (Status checked = check_kafka_config(options, listeners, key, value); !checked.ok()) return checked;
+  }
+  if (Status checked = check_client_auth(options, listeners); !checked.ok()) return checked;
+  return check_pulsar_settings(options);
+}
+
+std::string control_host(const SessionOptions& options, bool is_port_asked_for) {
+  const cluster::SecurityOptions& security = options.cluster.security;
+  const bool is_secured = security.sasl() || security.tls() || options.tls.client_auth != ClientAuth::none ||
+                          static_config(options, "authenticationEnabled") == "true";
+  const bool stays = is_port_asked_for || !is_secured || cluster::is_loopback_host(options.listen);
+  return stays ? options.listen : "127.0.0.1";
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,1 @@
+wt_fuzz(secrets secrets_fuzz.cc DEPS session_core)
