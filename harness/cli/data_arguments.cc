@@ -50,7 +50,8 @@ std::string check_not_empty(const std::string& path) {
 }
 
 Status check_inputs_survive(const CLI::App& serve) {
-  for (const char* const input : {"--load", "--data", "--resume"}) {
+  for (const char* const input :
+       {"--load", "--data", "--resume", "--config", "--tls-cert", "--tls-key", "--tls-ca"}) {
     for (const std::string& given : serve.get_option(input)->results()) {
       const std::string path = input == std::string_view("--load") ? load_source_in(given).path : given;
       for (const char* const output : {"--record", "--ready-file"}) {

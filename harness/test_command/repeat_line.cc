@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstdlib>
 
-#include "harness/core/secrets/names.h"
+#include "harness/core/secrets/command_lines.h"
 #include "harness/core/text/text.h"
 #include "harness/host/system/linux/process_tree.h"
 #include "harness/test_command/build_tools.h"

@@ -146,6 +146,11 @@ class Load(Scratch):
         with serve("--load", f"t={self.folder}/capture", "--key-separator", "\t") as cluster:
             self.assertEqual(cluster.kcat("-C", "-e", "-t", "t", "-f", "%T %p %o %h %K %s|"),
                              b"1700 1 4 h=1,i=2 1 tea|1800 1 5  -1 jam|")
+        for text, code in (("Offset:1\th:1\tk\ttea", 0), ('Offset:1\th:{"a":1,"b":2}\tk\ttea', 4),
+                           ("h:1\tk\ttea\nNO_HEADERS\tk\tjam", 4)):
+            (self.folder / "capture").write_text(text)
+            done = wavetank("serve", "--load", f"t={self.folder}/capture", "--key-separator", "\t", "--", "true")
+            self.assertEqual(done.returncode, code, done.stderr)
 
     def test_a_topic_before_the_file_takes_bare_values(self):
         (self.folder / "values").write_text('[{"id": 7}]')
@@ -257,6 +262,7 @@ class Data(Scratch):
                 expected = cluster.call("/v1/dump", {})["data"]
                 cluster.stop(signal.SIGKILL)
             self.assert_refused(4, "--data", "serve", "--load", file)
+            os.truncate(file, file.stat().st_size + 4096)  # A power failure can leave zeros.
             with serve(*flags) as cluster:
                 self.assertEqual(cluster.values(), ["one", "two"])
                 self.assertIn("4321", quotas(cluster, "DescribeClientQuotas", 1, {"components": []}))
@@ -371,7 +377,7 @@ class Data(Scratch):
         file.write_text(content := '{"type":"record","topic":"t","value":"kept"}')
         link.symlink_to(file.name)
         for output in ("--record", "--ready-file"):
-            for source in ("--load", "--data", "--resume"):
+            for source in ("--load", "--data", "--resume", "--config", "--tls-key"):
                 self.assert_refused(2, f"{output} would overwrite it", "serve", source, file, output, link,
                                     "--", "true")
             self.assert_refused(2, "would overwrite it", "serve", "--data", absent, output, f"{self.folder}/./absent",

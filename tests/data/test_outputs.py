@@ -47,6 +47,12 @@ class Outputs(Scratch):
                             self.assertEqual((done.returncode != 0, file.read_bytes()), (True, contents))
         self.assertEqual(sorted(self.folder.iterdir()), [file, self.recording])
 
+    def test_an_export_is_known_in_the_forms_that_a_shell_gives_it(self):
+        file = self.folder / "file"
+        for contents in (b"% Auto-selecting Consumer mode\n" + SAMPLE.read_bytes(), b"CreateTime:17\tk\ttea\n"):
+            file.write_bytes(contents)
+            self.assert_refused(1, "it is an export of records", "serve", "--record", file, "--", "true")
+
     def test_data_takes_only_a_dump(self):
         file = self.folder / "file"
         for contents in (SAMPLE.read_bytes(), b'{"type":"record","topic":"t"}', b"notes", self.recording.read_bytes()):

@@ -90,7 +90,8 @@ class Link:
 
 def http(url, authorization, body=None):
     headers = {"Authorization": authorization, "Content-Type": "application/json"}
-    request = urllib.request.Request(url, None if body is None else json.dumps(body).encode(), headers)
+    text = json.dumps(body) if isinstance(body, dict) else body
+    request = urllib.request.Request(url, text and text.encode(), headers)
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=TIMEOUT_S) as reply:
             return reply.status
@@ -134,6 +135,8 @@ class Secrets(Scratch):
             self.assertTrue(ann.kafka(44, 0, config + b"\0" + string(MARK + "incremental") + b"\0"))
         user = compact(b"bob") + struct.pack(">bi", 1, 4096) + compact(b"salt") + compact(MARK.ljust(32).encode())
         self.assertIn(b"bob\0\0", ann.kafka(51, 0, b"\0\1\2" + user + b"\0\0"))
+        topic = string("new") + struct.pack(">ihii", 1, 1, 0, 1) + string("confluent.ssl.key.password") + string(MARK)
+        self.assertTrue(ann.kafka(19, 2, struct.pack(">i", 1) + topic + struct.pack(">ib", 1000, 0)))
         for key in (39, 40):
             self.assertTrue(ann.kafka(key, 1, sized(MARK.encode()) + struct.pack(">q", 1)))
 
@@ -160,21 +163,28 @@ class Secrets(Scratch):
         http(admin + "/namespaces/public/default/offloadPolicies", bearer,
              {"managedLedgerOffloadDriver": "s3", "s3ManagedLedgerOffloadBucket": "b",
               "s3ManagedLedgerOffloadCredentialSecret": MARK})
+        http(admin.replace("v2", "v3") + "/sinks/public/default/s", bearer, {"configs": {"password": MARK}})
+        http(addresses["registry"] + f"/subjects?access_token={MARK}", bearer)
+        for path in ("/oauth/token", "/oauth2/v1/tokens"):
+            http(addresses["admin"] + path, "", {"client_secret": MARK + "="})
+            http(addresses["admin"] + path, "", f"client_id=ann&client_secret={MARK}")
+        self.assertEqual(http(addresses["registry"] + "/subjects/token/versions", bearer, {"schema": '"int"'}), 200)
+        self.assertEqual(http(addresses["registry"] + "/subjects/token", bearer, {"schema": '"int"'}), 200)
         http(addresses["registry"] + "/subjects", "Basic " + base64.b64encode(f"ann:{MARK}ann".encode()).decode())
 
     def test_the_test_knows_each_marked_field(self):
         marked = re.findall(r"WT_FIELD\((\w+)\).*holds", source_of("sim/kafka/wire/messages/*", "sim/pulsar/wire/*"))
         self.assertEqual(sorted(marked), ["auth_bytes", *["auth_data"] * 2, *["hmac"] * 4,
-                                          *["original_auth_data"] * 3, "salted_password", "value", "value"])
+                                          *["original_auth_data"] * 3, "salted_password", *["value"] * 3])
         self.assertIn("ssl.key.password", KAFKA_CONFIGS)
         self.assertIn("tokenSecretKey", PULSAR_SETTINGS)
 
     def test_no_output_of_a_run_has_a_secret_and_the_run_replays(self):
-        recording, seed = self.folder / "run.wtj", self.folder / "seed.jsonl"
-        seed.write_text(json.dumps({"type": "config", "resource": "broker", "name": "",
-                                    "configs": {"ssl.key.password": MARK}}) + '{"topic":"t","value":"tea"}')
+        recording = self.folder / "run.wtj"
+        seed = json.dumps({"configs": {"ssl.key.password": MARK}, "resource_type": "broker", "type": "config"})
         settings = [f"--set={name}={MARK}" for name in KAFKA_CONFIGS + PULSAR_SETTINGS]
         settings.append(f'--set=listener.name.sasl_plaintext.plain.sasl.jaas.config=M required user_eve="{MARK}";')
+        settings.append(f"--set=sasl.oauthbearer.token.endpoint.url=https://u:{MARK}@login.invalid/?api_key={MARK}")
         outputs = {}
         with serve("--brokers", 1, *LOGIN, *settings, "--record", recording, "--data", self.folder / "data", "--follow",
                    "--ready-file", self.folder / "ready", "--topic", "t") as cluster:
@@ -182,9 +192,8 @@ class Secrets(Scratch):
             self.use_pulsar(cluster.addresses["pulsar"])
             self.use_http(cluster.addresses)
             for path, body in (("commands/set_configs", {"type": "broker", "configs": {"ssl.key.password": MARK}}),
-                               ("load", {"data": seed.read_text()})):
+                               ("load", {"data": seed})):
                 http(f"{cluster.addresses['control']}/v1/{path}", "", body)
-            seed.unlink()
             self.assertEqual(wavetank("dump", cluster.addresses["control"], "-o", self.folder / "dump").returncode, 0)
             outputs["changes"] = (self.folder / "data").read_bytes()
             outputs["story"] = cluster.call("/v1/story")

@@ -288,7 +288,7 @@ class Databases(Inside):
 
     def test_url_keeps_its_driver(self):
         done = self.inside(["printenv", "DATABASE_URL"], "--postgres", "postgresql+asyncpg://till:x@db/shop")
-        self.assertEqual(done.stdout, "postgresql+asyncpg://till:x@127.0.0.1:5432/shop\n")
+        self.assertEqual(done.stdout, "postgresql+asyncpg://till:postgres@127.0.0.1:5432/shop\n")
 
     def test_database_url_of_the_suite_gives_the_names(self):
         self.environment["DATABASE_URL"] = "postgresql+asyncpg://[::1]:5544/shop?schema=public&user=till"

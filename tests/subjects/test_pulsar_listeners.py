@@ -97,13 +97,15 @@ class Listeners(ProgramTest):
         self.send(self.ready["pulsar"], listener_name="outer")
 
     def test_unusable_listeners_leave_the_main_ports_open(self):
-        for lines, said in (
-            (["tlsCertificateFilePath=no.pem", "tlsKeyFilePath=no.key", *TLS_PORTS], "'no.pem' cannot be read"),
-            (["advertisedListeners=pulsar://localhost:1"], "NAME:SCHEME://HOST:PORT"),
-        ):
-            self.serve_config(*lines)
-            self.assertIn(said, self.log())
-            self.send(self.ready["pulsar"])
+        self.serve_config("advertisedListeners=pulsar://localhost:1")
+        self.assertIn("NAME:SCHEME://HOST:PORT", self.log())
+        self.send(self.ready["pulsar"])
+
+    def test_tls_that_cannot_be_had_keeps_the_cluster_from_starting(self):
+        for lines, said in ((["tlsCertificateFilePath=no.pem", "tlsKeyFilePath=no.key"], "'no.pem' cannot be read"),
+                            (["brokerServicePort="], "asks for TLS alone")):
+            flags = [f"--set={line}" for line in (*lines, *TLS_PORTS)]
+            self.assertIn(said, self.wavetank("serve", *flags, "--", "true", code=2))
 
     def test_the_image_serves_clients_whose_port_is_not_the_advertised_one(self):
         own, told = free_ports(2)

@@ -326,13 +326,14 @@ test('what needs Linux is refused with the reason', async t => {
     assert.equal(status, 2);
     assert.match(stderr, /needs the native program for Linux, because/);
   }
-  const tank = await serve(t, ['--security-protocol', 'SSL', '--set', 'ssl.keystore.location=/no/such/store']);
+  const tank = await serve(t, ['--security-protocol', 'SSL', '--set', 'ssl.truststore.location=/no/such/store']);
   for (const rule of [{action: 'kill_client'}, {action: 'pause_client'}, {steps: [{action: 'observe'}, {action: 'kill_client_after'}]}]) {
     const {status, text} = await tank.http('POST', '/v1/rules', {point: 'kafka.request.received', ...rule});
     assert.equal(status, 422);
     assert.match(text, /needs the native program for Linux/);
   }
   assert.match((await tank.call('get_warnings')).warnings[0].message, /WebAssembly module reads no key store/);
+  assert.match(wasm('serve', '--security-protocol', 'SSL', '--set', 'ssl.keystore.location=/no/such/store').stderr, /cannot be applied/);
   assert.equal((await tank.http('GET', '/v1/status', undefined, {origin: 'http://evil.example'})).status, 403);
 });
 

@@ -346,9 +346,13 @@ search::CheckOutput ServicePlayer::check_inside(ws::RunImpl& run, ws::PeerGroup&
   for (const process::Instance& instance : ws::supervisor_of(run)->instances()) {
     if (instance.service_name != "the check" || instance.refused_ports.empty()) continue;
     const std::string hint =
-        absl::StrCat("The check calls port ", *instance.refused_ports.begin(),
-                     ", where the simulation has no server. --outside-port lets it reach the real one, and "
-                     "--outside-check runs it on the machine.");
+        instance.refused_ports.contains(process::kAbsentControlPort)
+            ? "The check calls the control API, which it has only with --outside-check. WAVETANK_RECORDS "
+              "names a dump of the run."
+            : absl::StrCat(
+                  "The check calls port ", *instance.refused_ports.begin(),
+                  ", where the simulation has no server. --outside-port lets it reach the real one, and "
+                  "--outside-check runs it on the machine.");
     process::SharedLines(sandbox_.warnings()).add(hint);
     if (output.exit_code != 0)
       absl::StrAppend(&output.errors, output.errors.ends_with('\n') ? "" : "\n", hint);

@@ -16,7 +16,7 @@
 #include "harness/cli/launch/signal_scope.h"
 #include "harness/cli/linux/explore_arguments.h"
 #include "harness/cli/linux/search_options.h"
-#include "harness/core/secrets/names.h"
+#include "harness/core/secrets/command_lines.h"
 #include "harness/core/text/text.h"
 #include "harness/host/system/output_file.h"
 #include "harness/host/system/test_run.h"

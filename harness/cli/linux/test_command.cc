@@ -15,7 +15,7 @@
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/linux/search_options.h"
 #include "harness/cli/unknown_option.h"
-#include "harness/core/secrets/names.h"
+#include "harness/core/secrets/command_lines.h"
 #include "harness/core/text/text.h"
 #include "harness/host/config/named_options.h"
 #include "harness/host/system/linux/process_tree.h"

@@ -1,5 +1,7 @@
 #include "harness/core/secrets/http_filter.h"
 
+#include <re2/re2.h>
+
 #include "absl/strings/str_cat.h"
 #include "harness/core/secrets/names.h"
 #include "sim/cluster/security_tokens.h"
@@ -8,8 +10,11 @@
 namespace wt::harness::secrets {
 namespace {
 
-bool asks_for_token(const http::Request& request) {
-  return request.target.substr(0, request.target.find('?')).ends_with("/token");
+// Clients send JSON under the type of a form too, and forms to paths that are not the token endpoint's.
+bool is_form(const std::string& body) {
+  static const RE2 kStart(R"([\w.%-]+=)", RE2::Latin1);
+  re2::StringPiece rest(body);
+  return RE2::Consume(&rest, kStart);
 }
 
 class HttpFilter final : public ConnectionFilter {
@@ -53,8 +58,10 @@ class HttpFilter final : public ConnectionFilter {
 
   void write_request(const http::Request& request, std::string& text) {
     awaits_token_ = awaits_token_ || request.target.starts_with(cluster::kTokenPath);
-    const std::string body =
-        asks_for_token(request) ? logins_.form(request.body) : in_admin_body(request.body);
+    const std::string body = is_form(request.body) || (request.target.starts_with(cluster::kTokenPath) &&
+                                                       !request.body.starts_with('{'))
+                                 ? logins_.form(request.body)
+                                 : in_json_body(request.target, request.body);
     if (!std::exchange(has_passed_head_, false)) {
       absl::StrAppend(&text, head_of(request), "content-length:", body.size(), "\r\n\r\n", body);
       return;
@@ -73,7 +80,7 @@ class HttpFilter final : public ConnectionFilter {
 // Returns the lines of the head, apart from those that say where the body ends.
 std::string HttpFilter::head_of(const http::Request& request) const {
   std::string target = in_admin_target(request.target.empty() ? "/" : request.target);
-  if (const std::size_t query = target.find('?'); query != std::string::npos && asks_for_token(request))
+  if (const std::size_t query = target.find('?'); query != std::string::npos)
     target = target.substr(0, query + 1) + logins_.form(target.substr(query + 1));
   std::string head = absl::StrCat(request.method, " ", target, " HTTP/1.1\r\n");
   for (const auto& [name, value] : request.headers) {

@@ -58,7 +58,7 @@ cluster::ClusterOptions with_stand_ins(cluster::ClusterOptions options) {
   }
   for (auto& [name, value] : options.static_configs) {
     if (name == kSecretKeySetting && !is_public_key(value)) value = kSecretKey;
-    if (name != kSecretKeySetting && is_secret_name(name)) value.clear();
+    if (name != kSecretKeySetting) value = is_secret_name(name) ? "" : in_urls(value);
   }
   return options;
 }
@@ -175,21 +175,20 @@ std::string Logins::authorization(std::string_view header) const {
 }
 
 std::string Logins::form(std::string_view form) const {
-  std::map<std::string, std::string> fields;
-  for (const std::string& pair : cluster::split_config(form, '&')) {
-    if (const std::size_t equals = pair.find('='); equals != std::string::npos)
-      fields[pair.substr(0, equals)] = pair.substr(equals + 1);
+  const auto value_of = [](const std::string& pair) {
+    return http::percent_decode(pair.substr(pair.find('=') + 1), true).value_or("");
+  };
+  std::vector<std::string> pairs = parts_of(form, '&');
+  std::string user;
+  for (const std::string& pair : pairs) {
+    if (pair.starts_with("client_id=")) user = value_of(pair);
   }
-  const auto decoded = [](const std::string& text) { return http::percent_decode(text, true).value_or(""); };
-  const std::string user = decoded(value_in(fields, "client_id"));
-  for (auto& [name, value] : fields) {
-    if (name == "client_secret") {
-      value = password(user, decoded(value));
-    } else if (name.ends_with("assertion") || is_secret_name(name)) {
-      value = kHidden;
-    }
+  for (std::string& pair : pairs) {
+    const std::string name = pair.substr(0, pair.find('='));
+    if (name == pair || !(name.ends_with("assertion") || is_secret_name(name))) continue;
+    pair = name + "=" + (name == "client_secret" ? password(user, value_of(pair)) : kHidden);
   }
-  return absl::StrJoin(fields, "&", absl::PairFormatter("="));
+  return absl::StrJoin(pairs, "&");
 }
 
 std::string Logins::issued_token(std::string_view token) const {

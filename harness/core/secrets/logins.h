@@ -31,7 +31,7 @@ class Logins {
   std::string credential(std::string_view shown) const;
   std::string sasl_message(std::string_view message) const;
   std::string authorization(std::string_view header) const;
-  // The form is that of a request to the token endpoint.
+  // It is a query, or the body of a request for a token. Fields without a secret stay as they are.
   std::string form(std::string_view form) const;
 
   // Returns the token that the endpoint would have signed with the real key.

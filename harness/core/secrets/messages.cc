@@ -42,8 +42,8 @@ std::string stand_in_for(const Logins& logins, Secret secret, std::string_view t
                          const void* object) {
   if (secret == Secret::sasl_message) return logins.sasl_message(text);
   if (secret == Secret::credential) return logins.credential(text);
-  if (secret == Secret::config_value && !is_secret_name(neighbour<std::string>(table, object, "name")))
-    return std::string(text);
+  if (secret == Secret::config_value)
+    return in_config(neighbour<std::string>(table, object, "name"), std::string(text));
   if (secret != Secret::salted_password) return kHidden;
   const auto mechanism = kafka::sasl::scram_from_type(neighbour<std::int8_t>(table, object, "mechanism"));
   return mechanism ? kafka::sasl::stand_in_for_salted(*mechanism, text) : kHidden;

@@ -46,6 +46,10 @@ bool hide_members(json::value& value, bool (*is_secret)(std::string_view)) {
     json::value inner = cluster::parse_object(cluster::view(value.get_string())).value_or(json::object());
     has_hidden = hide_members(inner, is_secret);
     if (has_hidden) value = json::serialize(inner);
+  } else if (value.is_string() && is_secret == is_secret_name) {
+    const std::string text = in_urls(json_access::text_of(value));
+    has_hidden = text != json_access::text_of(value);
+    if (has_hidden) value = text;
   }
   return has_hidden;
 }
@@ -57,20 +61,21 @@ bool is_secret_in_policies(std::string_view name) {
 
 // Records are the user's data, whatever their fields are called, so only these two kinds of object count.
 bool hide_in_file(std::string& text) {
-  static const RE2 kSettings(
-      R"re((\{\s*"type"\s*:\s*"(config|pulsar_policies)"(?:[^{}"]|"(?:[^"\\]|\\.)*")*\{(?:[^{}"]|"(?:[^"\\]|\\.)*")*\}[^{}]*\}))re",
-      RE2::Latin1);
+  static const std::string kMembers = R"re((?:[^{}"]|"(?:[^"\\]|\\.)*")*)re";
+  static const RE2 kSettings(absl::StrCat("(\\{", kMembers, "\\{", kMembers, "\\}", kMembers, "\\})"),
+                             RE2::Latin1);
   bool has_hidden = false;
   re2::StringPiece object;
-  re2::StringPiece type;
-  for (std::size_t at = 0; RE2::PartialMatch(re2::StringPiece(text).substr(at), kSettings, &object, &type);) {
+  for (std::size_t at = 0; RE2::PartialMatch(re2::StringPiece(text).substr(at), kSettings, &object); ++at) {
     at = static_cast<std::size_t>(object.data() - text.data());
     json::value line = cluster::parse_object({object.data(), object.size()}).value_or(json::object());
-    if (hide_members(line, type == "config" ? is_secret_name : is_secret_in_policies)) {
+    const std::string type = json_access::text_at(line, "type");
+    const bool is_config = type == "config" && line.get_object().contains("resource_type");
+    if ((is_config || type == "pulsar_policies") &&
+        hide_members(line, is_config ? is_secret_name : is_secret_in_policies)) {
       text.replace(at, object.size(), json::serialize(line));
       has_hidden = true;
     }
-    ++at;
   }
   return has_hidden;
 }
@@ -112,8 +117,8 @@ bool is_secret_name(std::string_view name) {
     return def->is_sensitive();
   if (const pulsar::SettingDef* const setting = pulsar::find_setting(name)) return setting->is_secret();
   static const RE2 kEnding(
-      "(?i)(password|passwords|passwd|passphrase|secret|token|(secret|api|access|keystore)[._-]?key|"
-      "jaas[._]config|user[._]info)$",
+      "(?i)(password|passwords|passwd|passphrase|secret|token|(secret|api|access|keystore|token)[._-]?key|"
+      "key[._]pem|auth(entication)?[._-]?param(eter)?s|jaas[._]config|user[._]info)$",
       RE2::Latin1);
   return RE2::PartialMatch(re2::StringPiece(name.data(), name.size()), kEnding);
 }
@@ -136,55 +141,31 @@ std::string in_admin_target(std::string target) {
                                                                                  : std::move(target);
 }
 
-std::string in_admin_body(std::string body) {
-  if (std::ranges::none_of(pulsar::kSecretProperties,
-                           [&body](std::string_view name) { return body.find(name) != std::string::npos; }))
-    return body;
+std::string in_json_body(std::string_view target, std::string body) {
+  // The brokers refuse these requests, whose bodies hold the logins of other systems.
+  static const RE2 kConnectors("/+admin/+v[23]/+(sinks|sources|functions)/.*", RE2::Latin1);
+  if (!body.empty() && RE2::FullMatch(std::string(target), kConnectors)) return kHidden;
+  const bool is_login = target.find("/oauth") != std::string_view::npos &&
+                        target.find("/subjects/") == std::string_view::npos && !target.starts_with("/admin/");
+  const auto is_in_body = [&body](std::string_view name) { return body.find(name) != std::string::npos; };
+  if (!is_login && std::ranges::none_of(pulsar::kSecretProperties, is_in_body)) return body;
   json::value value = cluster::parse_object(body).value_or(json::object());
-  return hide_members(value, is_secret_property) ? json::serialize(value) : std::move(body);
+  return hide_members(value, is_login ? is_secret_name : is_secret_property) ? json::serialize(value)
+                                                                             : std::move(body);
 }
 
-std::string in_shell_text(std::string text) {
-  static const std::string kValue = R"((?:'[^']*'|"[^"]*"|[^\s'";&]+)+)";
-  static const RE2 kUrl(R"((://[^\s:/@]*):[^\s/@]*@)", RE2::Latin1);
-  static const RE2 kUser(R"((--sasl-user[=\s]+)['"]?([^\s:]+:)[^\s]+)", RE2::Latin1);
-  static const RE2 kPair(R"(((?:--token-key\s+)|(?:[\w.-]+=)))", RE2::Latin1);
-  static const RE2 kRest(kValue, RE2::Latin1);
-  RE2::GlobalReplace(&text, kUrl, R"(\1@)");
-  RE2::GlobalReplace(&text, kUser, R"(\1\2***)");
-  std::string hidden;
-  re2::StringPiece rest(text);
-  re2::StringPiece start;
-  for (const char* copied = rest.data();; copied = rest.data()) {
-    if (!RE2::FindAndConsume(&rest, kPair, &start)) return hidden.append(copied);
-    hidden.append(copied, rest.data());
-    const std::string_view name(start.data(), start.size() - 1);
-    const bool is_key = name.starts_with("--token-key");
-    if ((is_key || is_secret_name(name)) && !rest.starts_with("file:") && RE2::Consume(&rest, kRest))
-      hidden += "***";
-  }
+std::string in_urls(std::string text) {
+  static const RE2 kLogin(R"((://[^\s:/@]*):[^\s/]*@)", RE2::Latin1);
+  static const RE2 kParameter(R"((?i)([?&;][\w.-]*(?:password|secret|token|api_?key)=)[^\s&;]+)",
+                              RE2::Latin1);
+  if (text.find("://") == std::string::npos) return text;
+  RE2::GlobalReplace(&text, kLogin, R"(\1@)");
+  RE2::GlobalReplace(&text, kParameter, R"(\1***)");
+  return text;
 }
 
-std::vector<std::string> in_command_line(std::vector<std::string> words) {
-  static const RE2 kAssignment(R"((?s)((?:--set=)?([\w.-]+)=).+)", RE2::Latin1);
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    std::string& word = words[i];
-    const std::string_view flag = i == 0 ? std::string_view() : words[i - 1];
-    std::string start;
-    std::string name;
-    if (flag == "--sasl-user") {
-      word = word.substr(0, word.find(':') + 1) + "***";
-    } else if (flag.starts_with("--") && flag.find('=') == std::string_view::npos &&
-               !word.starts_with("file:") && !word.starts_with('-') &&
-               (flag == "--token-key" || is_secret_name(flag))) {
-      word = "***";
-    } else if (RE2::FullMatch(word, kAssignment, &start, &name) && is_secret_name(name)) {
-      word = start + "***";  // The shell has already found the end of this value.
-    } else {
-      word = in_shell_text(word);
-    }
-  }
-  return words;
+std::string in_config(std::string_view name, std::string value) {
+  return is_secret_name(name) ? kHidden : in_urls(std::move(value));
 }
 
 }  // namespace wt::harness::secrets

@@ -153,6 +153,11 @@ Status settle_authentication(SessionOptions& options) {
 Status settle_ports(SessionOptions& options, const std::string& plain, std::vector<std::uint16_t>& ports) {
   const bool tls = options.cluster.security.tls();
   const std::string name = tls ? plain + "Tls" : plain;
+  const bool is_closed = given(options, plain).empty() && options.cluster.static_configs.erase(plain) > 0;
+  if (is_closed && !tls && !given(options, plain + "Tls").empty())
+    return bad_setting(
+        "'" + plain +
+        "' is empty, which asks for TLS alone. Add --security-protocol SSL, or give it a port.");
   if (tls && given(options, name).empty())
     warn_if_given(options, plain, "with TLS, unless " + name + " is set too");
   std::int32_t first = 0;
@@ -318,6 +323,9 @@ StatusOr<bool> apply_pulsar_setting(SessionOptions& options, const std::string& 
   // A later line replaces an earlier one.
   options.cluster.warnings.erase(key);
   options.cluster.static_configs.erase(key);
+  // An empty value closes such a port, which settle_ports() must know.
+  if (value.empty() && (key == "brokerServicePort" || key == "webServicePort"))
+    options.cluster.static_configs[key] = "";
   if (value.empty()) return true;
   const std::string normal = def->type == "flag" ? absl::AsciiStrToLower(value) : value;
   if (const std::optional<std::string> warning = pulsar::setting_warning(*def, normal))

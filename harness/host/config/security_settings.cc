@@ -1,6 +1,7 @@
 #include "harness/host/config/security_settings.h"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -41,6 +42,12 @@ bool offers_tokens(const cluster::SecurityOptions& security) {
          std::ranges::any_of(security.configs, enables_oauth);
 }
 
+bool has_foreign_login_module(const std::string& jaas) {
+  const std::string module = jaas.substr(0, jaas.find_first_of(" \t\n"));
+  return module.find('.') != std::string::npos && module.ends_with("LoginModule") &&
+         !module.starts_with("org.apache.kafka.") && !module.starts_with("com.sun.security.");
+}
+
 // Returns why the config would have no effect on tokens that it is to check, or an empty text.
 std::string obstacle_to_token_check(const SessionOptions& options, const std::string& key,
                                     const std::string& value) {
@@ -57,9 +64,13 @@ std::string obstacle_to_token_check(const SessionOptions& options, const std::st
     const std::size_t cause_at = warning.find("because ") + std::string_view("because ").size();
     return warning.substr(cause_at, warning.size() - 1 - cause_at);
   }
-  if (name == config::kSaslServerHandlerClass && value.ends_with(".OAuthBearerValidatorCallbackHandler") &&
-      !has_key && static_config(options, kKeySetUrl).empty())
+  const bool needs_keys =
+      value.ends_with(".OAuthBearerValidatorCallbackHandler") || value.ends_with(".BrokerJwtValidator");
+  if (needs_keys && !has_key && static_config(options, kKeySetUrl).empty())
     return "it has no keys; set " + std::string(kKeySetUrl) + " without a listener's prefix, or --token-key";
+  if (name == config::broker::kSaslJaasConfig.name &&
+      value.find("unsecuredValidatorRequiredScope") != std::string::npos)
+    return "the scope of a token is not checked";
   return "";
 }
 
@@ -81,6 +92,8 @@ Status check_kafka_config(const SessionOptions& options, const Listeners& listen
                            (checks_tokens && parts.name == config::kJwtValidatorClass);
   if (names_guard && !value.starts_with("org.apache.kafka."))
     return cannot_apply(key, "Wavetank runs no Java class");
+  if (has_sasl && parts.name == config::broker::kSaslJaasConfig.name && has_foreign_login_module(value))
+    return cannot_apply(key, "Wavetank runs no login module of your own");
   const std::string obstacle = checks_tokens ? obstacle_to_token_check(options, key, value) : "";
   return obstacle.empty() ? ok_status() : cannot_apply(key, obstacle);
 }
@@ -100,6 +113,26 @@ Status check_client_auth(const SessionOptions& options, const Listeners& listene
                            "less. Give them one value.");
   }
   return ok_status();
+}
+
+// All listeners share one trust store, which would admit the clients of one listener to another.
+Status check_trust_stores(const SessionOptions& options, const Listeners& listeners) {
+  const config::Map lines(options.cluster.static_configs.begin(), options.cluster.static_configs.end());
+  std::set<std::string> stores;
+  std::string key;
+  for (const cluster::ListenerConfig& listener : listeners) {
+    const config::Resolver configs = config::Resolver(lines).with_listener(listener.name);
+    const std::optional<config::Origin> store = configs.find(config::broker::kSslTruststoreLocation);
+    const std::optional<config::Origin> text = configs.find(config::broker::kSslTruststoreCertificates);
+    for (const std::optional<config::Origin>& own : {store, text}) {
+      if (!cluster::uses_tls(listener.protocol) || !own || own->value.empty()) continue;
+      stores.emplace(own->value);
+      key = own->key;
+    }
+  }
+  const bool is_clear = stores.size() < 2 || options.tls.client_auth == ClientAuth::none;
+  return is_clear ? ok_status()
+                  : cannot_apply(key, "all listeners share one trust store, and another line names another");
 }
 
 Status check_pulsar_settings(const SessionOptions& options) {
@@ -131,6 +164,7 @@ Status settle_security(SessionOptions& options) {
     if (Status checked = check_kafka_config(options, listeners, key, value); !checked.ok()) return checked;
   }
   if (Status checked = check_client_auth(options, listeners); !checked.ok()) return checked;
+  if (Status checked = check_trust_stores(options, listeners); !checked.ok()) return checked;
   return check_pulsar_settings(options);
 }
 

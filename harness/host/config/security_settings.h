@@ -10,8 +10,8 @@ namespace wt::harness {
 // Reads the key stores, and refuses a security setting that cannot be applied. An error is a sentence.
 Status settle_security(SessionOptions& options);
 
-// The control API needs no login. So that of a secured cluster stays on loopback, unless its port is asked
-// for.
+// The control API needs no login. On a secured cluster it therefore stays on loopback, unless its port is
+// asked for.
 std::string control_host(const SessionOptions& options, bool is_port_asked_for);
 
 }  // namespace wt::harness

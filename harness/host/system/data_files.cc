@@ -88,6 +88,9 @@ json::object load_file(const std::string& argument, const LoadFileOptions& optio
     part.resize(kLoadPart_bytes);
     file.read(part.data(), kLoadPart_bytes);
     part.resize(static_cast<std::size_t>(file.gcount()));
+    // The secrets of a line are found only if one part has all of it.
+    for (char next = 0; !part.ends_with('\n') && part.size() < 2 * kLoadPart_bytes && file.get(next);)
+      part += next;
     if (file.bad()) return file_error("invalid_argument", context + "reading it failed. Nothing was loaded.");
     const char* const last = file.eof() ? "" : R"(,"more":true)";
     json::object response = response_in(execute(absl::StrCat(

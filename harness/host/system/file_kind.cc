@@ -34,9 +34,12 @@ bool has_loadable_data(const std::string& beginning, bool is_whole) {
   const cluster::dump::Contents& read = alone.contents();
   if (!read.logs.empty() || !read.waiting.empty() || !read.topics.empty() || !read.schemas.empty())
     return true;
-  cluster::dump::Parser for_topic(0, {}, {.topic = "any", .is_as_recorded = true});
-  for_topic.take(beginning, is_whole).IgnoreError();
-  return for_topic.is_export();
+  // Only the first of these reads a damaged export, and only the second the console consumer's output.
+  return std::ranges::any_of(std::array{true, false}, [&](bool is_lenient) {
+    cluster::dump::Parser for_topic(0, {}, {.topic = "any", .is_as_recorded = is_lenient});
+    for_topic.take(beginning, is_whole).IgnoreError();
+    return for_topic.is_export();
+  });
 }
 
 bool has_scenario_step(const std::string& text) {
@@ -63,7 +66,9 @@ FileKind kind_of_file(const std::string& path) {
   const std::string text(TextDecoder().decode(beginning, is_whole));
   if (has_dump_header(text)) return FileKind::dump;
   if (path.ends_with(".textproto") || has_scenario_step(text)) return FileKind::scenario;
-  return has_loadable_data(beginning, is_whole) ? FileKind::exported : FileKind::other;
+  // A shell's 2>&1 puts kcat's messages before its records.
+  const std::size_t records_at = text.starts_with("% ") ? text.find("\n{") + 1 : 0;
+  return has_loadable_data(text.substr(records_at), is_whole) ? FileKind::exported : FileKind::other;
 }
 
 Status check_replacement(const std::string& path, FileKind kind) {

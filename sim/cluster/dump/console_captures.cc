@@ -1,5 +1,6 @@
 #include "sim/cluster/dump/console_captures.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "absl/strings/str_cat.h"
@@ -90,6 +91,11 @@ Status ConsoleCapture::read(std::string_view line, std::int64_t number, RecordLi
   const bool has_no_headers = consume_start(rest, "NO_HEADERS" + separator_);
   if (!has_no_headers && take_headers(rest, out)) {
     if (!first_with_headers_) first_with_headers_ = number;
+    const auto is_rest_of_value = [](const auto& header) {
+      return header.first.find_first_of("\"{}[] ") != std::string_view::npos;
+    };
+    if (std::ranges::any_of(out.record.headers, is_rest_of_value))
+      return unreadable("A comma may end a header here, or be a part of its value.");
   } else if (rest.size() == line.size()) {
     return unreadable(
         "The line lacks the console consumer's fields, so it may be a message of that tool or the rest of a "
@@ -114,7 +120,8 @@ Status ConsoleCapture::finish() const {
   if (proves_headers_ && first_without_field_)
     return refuse_line(*first_without_field_,
                        absl::StrCat("The headers of this record cannot be read.", kCaptureAdvice));
-  if (proves_headers_ || !first_with_headers_) return ok_status();
+  // With keys, three fields in every line leave no other reading.
+  if (proves_headers_ || !first_with_headers_ || (has_keys_ && !first_without_field_)) return ok_status();
   return refuse_line(
       *first_with_headers_,
       absl::StrCat("The field behind the console consumer's labels may be headers or a key, because no "

@@ -34,7 +34,7 @@ class ConsoleCapture {
 
   std::string separator_;
   bool has_keys_;
-  // Headers have no label, so only a record without any proves that the lines have a field for them.
+  // Headers have no label, so a record without any proves that the lines have a field for them.
   bool proves_headers_ = false;
   std::optional<std::int64_t> first_with_headers_;
   std::optional<std::int64_t> first_without_field_;

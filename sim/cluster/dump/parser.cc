@@ -90,7 +90,8 @@ Status Parser::take(std::string_view bytes, bool is_last) {
   if (taken_bytes_ > limits_.file_bytes && !(restores() && is_behind_save()))
     return bad_line("it is larger than the limit of " + size_text(limits_.file_bytes) + ".");
   if (Status taken = take_text(decoder_.decode(bytes, is_last)); !taken.ok()) return taken;
-  if (!decoder_.status().ok()) {
+  // A power failure can leave zeros in place of the last changes. The decoder gives nothing behind them.
+  if (!decoder_.status().ok() && !(restores() && is_behind_save())) {
     const std::string clause = std::string(message_of(decoder_.status())) + ".";
     return lines_ == 0 ? bad_line(clause) : refuse_line(lines_ + 1, clause);
   }
@@ -210,6 +211,10 @@ Status Parser::take_keyed_line(std::string_view line) {
   if (end == std::string_view::npos)
     return refuse_line(
         lines_, "The line lacks the key separator " + json::serialize(json_view(*key_separator_)) + ".");
+  if (line.substr(0, end) == "NO_HEADERS" && !is_as_recorded_)
+    return refuse_line(lines_,
+                       "The console consumer has printed headers, which the earlier lines do not show. Print "
+                       "the offsets too.");
   const Status taken = take_bare(line.substr(end + key_separator_->size()), line.substr(0, end));
   return taken.ok() ? taken : refuse_line(lines_, message_of(taken));
 }

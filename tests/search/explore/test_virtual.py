@@ -98,7 +98,8 @@ class Virtual(unittest.TestCase):
 
     def test_the_check_gets_the_records_and_a_cluster_that_has_them(self):
         check = f'grep -c \'"topic":"output".*"value"\' "$WAVETANK_RECORDS"; {PROGRAM} dump | grep -c \'"value":"al"\''
-        report = self.scribe("--check", check + "; true", "--only", "kill after Produce output by rdkafka #1", code=5)
+        report = self.scribe("--outside-check", "--check", check + "; true", "--only",
+                             "kill after Produce output by rdkafka #1", code=5)
         self.assertIn("    - 2\n    - 2\n    + 3\n    + 3\n", report)
 
     def test_a_busy_service_ends_at_the_timeout(self):

@@ -13,7 +13,7 @@ WT_STRUCT(CreateTopicsRequest::CreatableReplicaAssignment,
     WT_FIELD(broker_ids));
 WT_STRUCT(CreateTopicsRequest::CreatableTopicConfig,
     WT_FIELD(name),
-    WT_FIELD(value).or_null());
+    WT_FIELD(value).or_null().holds(schema::Secret::config_value));
 WT_STRUCT(CreateTopicsRequest::CreatableTopic,
     WT_FIELD(name).means(Entity::topic),
     WT_FIELD(num_partitions),

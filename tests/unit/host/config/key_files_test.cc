@@ -187,6 +187,10 @@ TEST_CASE("a security setting that cannot be applied keeps the cluster from star
       {prefix + "sasl.server.callback.handler.class",
        "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler"},
       {"listener.name.sasl_ssl.plain.sasl.server.callback.handler.class", "shop.Ldap"},
+      {"sasl.oauthbearer.jwt.validator.class",
+       "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator"},
+      {prefix + "sasl.jaas.config", "M required unsecuredValidatorRequiredScope=admin;"},
+      {"listener.name.sasl_ssl.plain.sasl.jaas.config", "shop.LdapLoginModule required;"},
       {"principal.builder.class", "shop.Principals"},
       {"ssl.engine.factory.class", "shop.Engines"}};
   for (const auto& [key, value] : lines) {
@@ -205,6 +209,16 @@ TEST_CASE("a security setting that cannot be applied keeps the cluster from star
                          {"listener.name.b.ssl.client.auth", "none"}},
                         cluster::SecurityProtocol::ssl),
              Catch::Contains("another line asks for less"));
+  const KeyFile trusted("trusted", make_certificates({}).value().ca);
+  CHECK_THAT(refusal_of({{"listeners", "A://:0,B://:0"},
+                         {"listener.security.protocol.map", "A:SSL,B:SSL"},
+                         {"inter.broker.listener.name", "A"},
+                         {"ssl.client.auth", "required"},
+                         {"ssl.truststore.type", "PEM"},
+                         {"listener.name.a.ssl.truststore.location", trusted.path},
+                         {"listener.name.b.ssl.truststore.location", "/missing"}},
+                        cluster::SecurityProtocol::ssl),
+             Catch::Contains("share one trust store"));
   CHECK_THAT(refusal_of({{"authorizationEnabled", "true"}, {"authorizationProvider", "shop.Rights"}},
                         cluster::SecurityProtocol::plaintext),
              Catch::Contains("'authorizationProvider' cannot be applied"));
