@@ -138,7 +138,8 @@ class Load(Scratch):
         for text, count in (("\n".join(lines), 3), (dump_of(*lines).replace('version":2', 'version":1'), 1)):
             (self.folder / "seed").write_text(text)
             with serve("--topic", "t:3", "--load", self.folder / "seed") as cluster:
-                self.assertEqual(len({one["partition"] for one in cluster.call("/v1/topics/t/records")["records"]}), count)
+                records = cluster.call("/v1/topics/t/records")["records"]
+            self.assertEqual(len({record["partition"] for record in records}), count)
 
     def test_the_labelled_fields_of_the_console_consumer_are_read(self):
         (self.folder / "capture").write_text("CreateTime:1700\tPartition:1\tOffset:4\th:1,i:2\tk\ttea\n"

@@ -82,7 +82,8 @@ class Outputs(Scratch):
             self.assertTrue(done.returncode == 0 or (done.returncode > 0 and "open files" in done.stderr), done)
 
     def test_the_recording_of_a_long_run_has_its_end(self):
-        with serve("--exit-with-parent", "--topic", "t", env={**os.environ, "WAVETANK_RECORDINGS": self.folder}) as cluster:
+        variables = {**os.environ, "WAVETANK_RECORDINGS": self.folder}
+        with serve("--exit-with-parent", "--topic", "t", env=variables) as cluster:
             for _ in range(12):
                 cluster.write("x" * 900_000)
             cluster.write("the end")

@@ -231,8 +231,8 @@ class Secrets(Scratch):
         login = f"-X sasl.password={MARK} -b $KAFKA_BOOTSTRAP_SERVERS"
         service = f"kcat {login} -G g -X auto.offset.reset=earliest -u -q orders >>invoices"
         searched = wavetank("explore", "--set", f"ssl.key.password={MARK}", "--load", "orders=seed.txt", "--check",
-                            "cat invoices", "--service", service, "--time", 5, "--json", "--junit", "junit.xml", "--out",
-                            "findings", cwd=self.folder)
+                            "cat invoices", "--service", service, "--time", 5, "--json", "--junit", "junit.xml",
+                            "--out", "findings", cwd=self.folder)
         self.assertIn("sasl.password=***", searched.stdout, searched.stderr)
         tested = wavetank("test", "--", "env", f"DB_PASSWORD={MARK}", "false", f"postgres://ann:{MARK}@db/shop")
         self.assertIn("Repeat", tested.stderr)

@@ -499,8 +499,8 @@ Status Parser::add(ScramUserLine line) {
   return contents_.restart == Restart::none ? ok_status() : keep(contents_.scram_users, std::move(line));
 }
 
-Status Parser::add(LogLine line) {
-  return restores() ? saved_.begin_log(line_number_, std::move(line)) : ok_status();
+Status Parser::add(const LogLine& line) {
+  return restores() ? saved_.begin_log(line_number_, line) : ok_status();
 }
 
 Status Parser::add(TopicLine line) {

@@ -138,7 +138,7 @@ class Parser {
   Status add(const TopicIdLine& line);
   Status add(QuotaLine line);
   Status add(ScramUserLine line);
-  Status add(LogLine line);
+  Status add(const LogLine& line);
   Status add(PartitionLine line);
   Status add(CommittedOffsetLine line);
   Status add(ConfigLine line);

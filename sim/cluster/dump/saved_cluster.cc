@@ -61,7 +61,7 @@ SavedCluster::Log& SavedCluster::log_of(std::int64_t number, const LogLine& line
   return log->second;
 }
 
-Status SavedCluster::begin_log(std::int64_t number, LogLine line) {
+Status SavedCluster::begin_log(std::int64_t number, const LogLine& line) {
   const auto id = topic_ids_.find(line.topic);
   if (id == topic_ids_.end() || !line.end_offset || logs_.contains({id->second, line.partition}))
     return make_status(StatusCode::kInvalidArgument, "The log does not fit the rest of the file.");
@@ -142,9 +142,9 @@ Status SavedCluster::finish_logs(Contents& contents) {
     line.cursors = settings_of(log.cursors);
     StatusOr<std::vector<formats::Entry>> entries = log.entries.finish();
     StagedLog& staged = contents.logs.try_emplace({line.topic, line.partition}, log.first_line).first->second;
-    // NOLINTNEXTLINE(cppcoreguidelines-slicing): a staged log needs only the bounds.
+    const PartitionLine& bounds = line;
     const Status status =
-        entries.ok() ? staged.restore({log.first_line, line}, *std::move(entries)) : entries.status();
+        entries.ok() ? staged.restore({log.first_line, bounds}, *std::move(entries)) : entries.status();
     if (!status.ok()) return refuse_line(log.first_line, message_of(status));
     contents.saved_logs.push_back({log.first_line, std::move(line)});
   }

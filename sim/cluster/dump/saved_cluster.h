@@ -41,7 +41,7 @@ class SavedCluster {
   // Keeps a line of the save that belongs to a part, and returns whether it does.
   bool keep(std::int64_t number, std::string_view type, const json::object& fields);
   // The batches and records of the save belong to the log that has begun last. The errors are sentences.
-  Status begin_log(std::int64_t number, LogLine line);
+  Status begin_log(std::int64_t number, const LogLine& line);
   SavedLog* last_log() const noexcept { return last_log_; }
   // The errors of these two name a line.
   Status take_change(std::int64_t number, std::string_view line);

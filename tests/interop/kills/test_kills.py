@@ -17,9 +17,9 @@ import time
 import urllib.request
 
 sys.path[:0] = [os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", name) for name in ("", "restarts")]
-from clients import BUILD, CannotBeHad, Python
-from double import patient, skip
-from test_restarts import free_ports
+from clients import BUILD, CannotBeHad, Python  # noqa: E402
+from double import patient, skip  # noqa: E402
+from test_restarts import free_ports  # noqa: E402
 
 PROGRAM = os.path.join(BUILD, "bin", "wavetank")
 ROLES = {"produce": "kafka", "transact": "kafka", "commit": "kafka", "publish": "pulsar", "subscribe": "pulsar"}

@@ -101,7 +101,7 @@ class Explore(unittest.TestCase):
     def test_checks_the_junit_file_before_the_first_run(self):
         (self.folder / "file").touch()
         for path in ("file/junit.xml", "."):
-            self.assertIn("--junit: cannot write", self.explore("--junit", path, "--service", "true", code=2).stderr)
+            self.assertIn("--junit: Cannot write", self.explore("--junit", path, "--service", "true", code=2).stderr)
         self.explore("--junit", "reports/junit.xml", "--service", "cat absent", code=4)
         self.assertEqual(os.listdir(self.folder / "reports"), [])
 

@@ -1,5 +1,4 @@
 """The user's commands and settings mean inside what they mean outside, and stay inside."""
-import re
 import shlex
 import socket
 import subprocess
