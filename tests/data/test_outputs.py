@@ -75,6 +75,7 @@ class Outputs(Scratch):
             done = wavetank("serve", "--brokers", 1, "--port", taken.getsockname()[1], "--record", former, "--", "true")
         self.assertEqual((done.returncode, former.read_bytes()), (1, self.recording.read_bytes()))
 
+    @unittest.skipIf(os.environ.get("WT_SANITIZE"), "UBSan needs a free descriptor to read an object's type")
     def test_a_lack_of_descriptors_gets_a_message(self):
         for limit in range(6, 25):
             done = wavetank("serve", "--brokers", 1, "--", "true",
