@@ -53,6 +53,12 @@ class Outputs(Scratch):
             file.write_bytes(contents)
             self.assert_refused(1, "it is an export of records", "serve", "--record", file, "--", "true")
 
+    def test_a_search_that_cannot_start_removes_only_an_earlier_report(self):
+        file = self.folder / "file"
+        for contents, stays in (("my notes", True), ("<testsuites/>", False)):
+            file.write_text(contents)
+            self.assertEqual((wavetank("explore", "--junit", file, "--nonsense").returncode, file.exists()), (2, stays))
+
     def test_data_takes_only_a_dump(self):
         file = self.folder / "file"
         for contents in (SAMPLE.read_bytes(), b'{"type":"record","topic":"t"}', b"notes", self.recording.read_bytes()):

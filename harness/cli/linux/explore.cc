@@ -72,8 +72,9 @@ Status prepare_to_write(const fs::path& path) {
   fs::create_directories(path.parent_path(), ignored);
   const StatusOr<std::unique_ptr<OutputFile>> file =
       OutputFile::open(path, FileKind::other, Audience::everybody);
-  if (file.ok() && (*file)->is_regular())
-    fs::remove(fs::canonical(path, ignored), ignored);  // A link to it stays.
+  const bool is_report =
+      file.ok() && (*file)->is_regular() && search::read_file(path).find("<testsuite") != std::string::npos;
+  if (is_report) fs::remove(fs::canonical(path, ignored), ignored);  // A link to it stays.
   return file.status();
 }
 
