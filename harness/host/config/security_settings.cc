@@ -59,11 +59,8 @@ std::string obstacle_to_token_check(const SessionOptions& options, const std::st
   if (key != name && (checks_claims || (name == kKeySetUrl && !has_own_key)) &&
       value != static_config(options, name))
     return "all listeners share '" + std::string(name) + "', which needs this value too";
-  if (key == kKeySetUrl && !has_key) {
-    const std::string& warning = options.cluster.warnings.at(key);
-    const std::size_t cause_at = warning.find("because ") + std::string_view("because ").size();
-    return warning.substr(cause_at, warning.size() - 1 - cause_at);
-  }
+  if (key == kKeySetUrl && !has_key)
+    return "it names no file: URL that can be read and has an RSA or EC key for signatures";
   const bool needs_keys =
       value.ends_with(".OAuthBearerValidatorCallbackHandler") || value.ends_with(".BrokerJwtValidator");
   if (needs_keys && !has_key && static_config(options, kKeySetUrl).empty())
@@ -135,10 +132,10 @@ Status check_trust_stores(const SessionOptions& options, const Listeners& listen
                   : cannot_apply(key, "all listeners share one trust store, and another line names another");
 }
 
-Status check_pulsar_settings(const SessionOptions& options) {
+Status check_pulsar_settings(SessionOptions& options) {
   const std::string provider = static_config(options, "authorizationProvider");
-  if (static_config(options, "authorizationEnabled") == "true" && !provider.empty() &&
-      !provider.ends_with(".PulsarAuthorizationProvider"))
+  const bool is_own_provider = !provider.empty() && !provider.ends_with(".PulsarAuthorizationProvider");
+  if (is_own_provider && static_config(options, "authorizationEnabled") == "true")
     return cannot_apply("authorizationProvider", "Wavetank runs no Java class");
   const bool has_tls = options.cluster.security.tls() ||
                        !static_config(options, "brokerServicePortTls").empty() ||
@@ -150,6 +147,12 @@ Status check_pulsar_settings(const SessionOptions& options) {
         "The security setting 'tlsEnabledWithKeyStore' cannot be applied, because Pulsar's ports "
         "take only PEM files. Set it to false, or give tlsCertificateFilePath and tlsKeyFilePath.");
   }
+  if (static_config(options, "tlsEnabledWithKeyStore") == "true")
+    options.cluster.warnings["tlsEnabledWithKeyStore"] =
+        "The Pulsar broker setting 'tlsEnabledWithKeyStore' has no effect.";
+  if (is_own_provider)
+    options.cluster.warnings["authorizationProvider"] =
+        "The Pulsar broker setting 'authorizationProvider' has no effect without authorizationEnabled=true.";
   return ok_status();
 }
 

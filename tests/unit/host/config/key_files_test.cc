@@ -219,6 +219,8 @@ TEST_CASE("a security setting that cannot be applied keeps the cluster from star
                          {"listener.name.b.ssl.truststore.location", "/missing"}},
                         cluster::SecurityProtocol::ssl),
              Catch::Contains("share one trust store"));
+  CHECK(with_stores({{"authorizationProvider", "shop.Rights"}})
+            .cluster.warnings.contains("authorizationProvider"));
   CHECK_THAT(refusal_of({{"authorizationEnabled", "true"}, {"authorizationProvider", "shop.Rights"}},
                         cluster::SecurityProtocol::plaintext),
              Catch::Contains("'authorizationProvider' cannot be applied"));
