@@ -6,6 +6,7 @@
 #include <algorithm>
 #include "absl/strings/str_cat.h"
 #include "harness/core/journal/json_access.h"
+#include "harness/core/secrets/logins.h"
 #include "harness/core/simulation/replay_session.h"
 #include "harness/core/text/text.h"
 #include "harness/host/config/pulsar_settings.h"
@@ -103,6 +104,10 @@ StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, Sessio
     if (!recorded->security.users.contains(name))
       return refuse(name == kTokenPrefix ? "The run had no token key."
                                          : "The run had no user '" + name + "'.");
+    // SCRAM goes on with the recorded verifier, so another password would work for PLAIN alone.
+    if (name != kTokenPrefix && secrets::Logins(*recorded, *recorded).credential(name + ":" + secret) !=
+                                    name + ":" + recorded->security.users.at(name))
+      return refuse("The user '" + name + "' had another password in the run.");
     const StatusOr<std::string> real = name == kTokenPrefix ? read_token_key(secret) : secret;
     if (!real.ok()) return refuse(message_of(real.status()));
     recorded->security.users[name] = *real;

@@ -111,7 +111,8 @@ class Secrets(Scratch):
         return link
 
     def assert_unmarked(self, outputs):
-        forms = forms_of(MARK.encode()) | forms_of(self.token.rpartition(b".")[2])
+        forms = forms_of(MARK.encode()) | forms_of(MARK.encode("utf-16-le"))
+        forms |= forms_of(self.token.rpartition(b".")[2])
         outputs |= {str(path): path.read_bytes() for path in self.folder.rglob("*") if path.is_file()}
         for name, output in outputs.items():
             output = output.encode() if isinstance(output, str) else output
@@ -192,6 +193,8 @@ class Secrets(Scratch):
             self.use_pulsar(cluster.addresses["pulsar"])
             self.use_http(cluster.addresses)
             for path, body in (("commands/set_configs", {"type": "broker", "configs": {"ssl.key.password": MARK}}),
+                               ("commands/create_topic", {"name": "u", "configs": {"confluent.ssl.password": MARK}}),
+                               ("load", {"data_base64": base64.b64encode(seed.encode("utf-16")).decode()}),
                                ("load", {"data": seed})):
                 http(f"{cluster.addresses['control']}/v1/{path}", "", body)
             self.assertEqual(wavetank("dump", cluster.addresses["control"], "-o", self.folder / "dump").returncode, 0)
@@ -211,7 +214,8 @@ class Secrets(Scratch):
     def test_a_resumed_cluster_admits_the_real_password_and_no_stand_in(self):
         recording = self.folder / "run.wtj"
         self.assertEqual(wavetank("serve", *LOGIN, "--record", recording, "--", "true").returncode, 0)
-        for flags in ([], ["--token-key", MARK * 2]):
+        self.assert_refused(2, "had another password", "serve", "--resume", recording, "--sasl-user", "ann:other")
+        for flags in ([], ["--token-key", MARK * 2, "--sasl-user", f"ann:{MARK}ann"]):
             with serve("--resume", recording, *flags) as cluster:
                 admitted = [self.link(cluster.addresses["kafka"]).logs_in("PLAIN", b"\0ann\0" + password)
                             for password in (f"{MARK}ann".encode(), b"(right)", b"token:" + self.token,

@@ -12,6 +12,7 @@
 #include "harness/core/journal/json_access.h"
 #include "sim/config/catalog.h"
 #include "sim/config/listener_prefix.h"
+#include "sim/formats/text/text_decoder.h"
 #include "sim/pulsar/policies/broker_settings.h"
 
 namespace wt::harness::secrets {
@@ -85,6 +86,12 @@ bool hide_in_load(json::object& load) {
   const char* const field = is_encoded ? "data_base64" : "data";
   std::string text = json_access::text_at(load, field);
   if (load.contains("topic") || (is_encoded && !absl::Base64Unescape(std::string(text), &text))) return false;
+  // The parts of one file must have one encoding, so only a whole file can become UTF-8.
+  if (!load.contains("transfer") && !json_access::flag_at(load, "more")) {
+    TextDecoder decoder;
+    std::string decoded(decoder.decode(text, true));
+    if (decoder.status().ok()) text = std::move(decoded);
+  }
   const bool has_settings =
       text.find(R"("config")") != std::string::npos || text.find(R"("pulsar_policies")") != std::string::npos;
   if (!has_settings || !hide_in_file(text)) return false;
@@ -97,9 +104,11 @@ bool hide_in_command(json::object& command) {
   if (name == "load") return hide_in_load(command);
   json::value* const configs = command.if_contains("configs");
   json::value* const body = command.if_contains("body");
-  if (name == "set_configs") return configs != nullptr && hide_members(*configs, is_secret_name);
+  if (name == "set_configs" || name == "create_topic")
+    return configs != nullptr && hide_members(*configs, is_secret_name);
   if (name == "request") {
-    return json_access::text_at(command, "api").ends_with("AlterConfigs") && body != nullptr &&
+    const std::string api = json_access::text_at(command, "api");
+    return (api.ends_with("AlterConfigs") || api == "CreateTopics") && body != nullptr &&
            hide_members(*body, is_secret_name);
   }
   if (name != "pulsar_admin_request") return false;
@@ -125,7 +134,7 @@ bool is_secret_name(std::string_view name) {
 
 std::string in_command(std::string request) {
   // Most commands carry records, and are not parsed twice.
-  constexpr std::array kCommands = {R"("set_configs")", R"("load")", R"(request")"};
+  constexpr std::array kCommands = {R"("set_configs")", R"("create_topic")", R"("load")", R"(request")"};
   if (std::ranges::none_of(kCommands,
                            [&request](const char* name) { return request.find(name) != std::string::npos; }))
     return request;
