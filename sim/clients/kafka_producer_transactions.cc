@@ -116,9 +116,11 @@ Task<Result> KafkaProducer::end_transaction(bool commit) {
       needs_epoch_ = false;
     }
   }
-  state_ = State::ready;
   in_transaction_.clear();
+  // In the old epoch, a broker would take the next batch for a retry. So only another abort helps if this
+  // fails.
   if (needs_epoch_) result = co_await initialise();
+  if (result.ok()) state_ = State::ready;
   co_return result;
 }
 
