@@ -117,7 +117,8 @@ function(wt_install_public target component)
     INSTALL_DESTINATION ${WT_PACKAGE_DIR} PATH_VARS CMAKE_INSTALL_BINDIR)
   # Most programs need only a new build for a later release, so the package does not refuse one.
   write_basic_package_version_file(${config}Version.cmake VERSION ${PROJECT_VERSION} COMPATIBILITY AnyNewerVersion)
-  install(FILES ${config}.cmake ${config}Version.cmake DESTINATION ${WT_PACKAGE_DIR} ${part})
+  install(FILES ${config}.cmake ${config}Version.cmake ${wavetank_SOURCE_DIR}/cmake/scheduler.cc
+          DESTINATION ${WT_PACKAGE_DIR} ${part})
 endfunction()
 
 # wt_install_program(target): the command-line program (component "wavetank_program").

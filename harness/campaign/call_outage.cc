@@ -10,8 +10,8 @@ namespace wt::harness::calls {
 
 namespace json = cluster::json;
 
-CallOutage::CallOutage(Session& session, faults::Kind kind, const CallRow& row, const std::string& client)
-    : session_(session) {
+CallOutage::CallOutage(SessionCore& core, faults::Kind kind, const CallRow& row, const std::string& client)
+    : core_(core) {
   const bool is_kafka = row.server == Server::kafka;
   json::object rule{{"point", is_kafka ? "kafka.request.received" : "pulsar.command.received"},
                     {is_kafka ? "api" : "command", std::string(row.request)}};
@@ -24,14 +24,14 @@ CallOutage::CallOutage(Session& session, faults::Kind kind, const CallRow& row, 
   }
   add_rule(std::move(rule), faults::row_of(kind).action);
   if (!row.needs_disconnect) return;
-  for (const ConnectionId connection : connections_of(session.simulated().cluster(), client))
-    (void)session.execute(
+  for (const ConnectionId connection : connections_of(core.simulated().cluster(), client))
+    core.runner().execute_now(
         json::serialize(json::object{{"do", "reset_connection"}, {"connection", connection}}));
 }
 
 CallOutage::~CallOutage() {
   for (const RuleId rule : rules_)
-    (void)session_.execute(json::serialize(json::object{{"do", "remove_rule"}, {"rule", rule}}));
+    core_.runner().execute_now(json::serialize(json::object{{"do", "remove_rule"}, {"rule", rule}}));
 }
 
 // A cluster that lacks the request refuses the rule, and the fault then counts as unreached.
@@ -39,13 +39,13 @@ void CallOutage::add_rule(json::object rule, std::string_view action) {
   rule["action"] = std::string(action);
   const StatusOr<json::object> request = rule_request(rule);
   if (!request.ok()) return;
-  const json::object response = cluster::parse_answer(session_.execute(json::serialize(*request)));
+  const json::object response = cluster::parse_answer(core_.runner().execute_now(json::serialize(*request)));
   if (response.contains("rule")) rules_.push_back(json_access::number_at<RuleId>(response, "rule"));
 }
 
 bool CallOutage::has_struck() const {
   return std::ranges::any_of(rules_, [this](RuleId rule) {
-    const auto state = session_.simulated().cluster().rules().state(rule);
+    const auto state = core_.simulated().cluster().rules().state(rule);
     return state && state->hits > 0;
   });
 }

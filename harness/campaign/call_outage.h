@@ -13,8 +13,8 @@ namespace wt::harness::calls {
 
 class CallOutage {
  public:
-  // `kind` is one of kOutages. The call must follow at once.
-  CallOutage(Session& session, faults::Kind kind, const CallRow& row, const std::string& client);
+  // `kind` is one of kOutages. The call must follow at once. It lives on the cluster's thread.
+  CallOutage(SessionCore& core, faults::Kind kind, const CallRow& row, const std::string& client);
   CallOutage(const CallOutage&) = delete;
   CallOutage& operator=(const CallOutage&) = delete;
   ~CallOutage();
@@ -25,7 +25,7 @@ class CallOutage {
  private:
   void add_rule(cluster::json::object rule, std::string_view action);
 
-  Session& session_;
+  SessionCore& core_;
   std::vector<RuleId> rules_;
 };
 

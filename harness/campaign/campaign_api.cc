@@ -10,6 +10,7 @@
 #include "harness/campaign/campaign_candidates.h"
 #include "harness/campaign/campaign_explain.h"
 #include "harness/campaign/run_port.h"
+#include "harness/core/diagnosis/client_defects.h"
 #include "harness/host/system/kept_recordings.h"
 #include "harness/host/system/worker_pool.h"
 #include "harness/search/console.h"
@@ -23,6 +24,8 @@ namespace {
 using Program = FunctionPlayer::Program;
 
 constexpr std::size_t kMostNotes = 50;
+constexpr const char* kNoFault =
+    "The campaign has no fault to try, because its function uses no client and never calls run.fault().";
 
 void require_of_campaign(bool holds, const std::string& message) {
   if (!holds) throw Error(ErrorCode::invalid_argument, message);
@@ -44,20 +47,6 @@ search::Settings settings_of(const Campaign& campaign) {
   return settings;
 }
 
-Failure failure_of(std::string check, std::string what, const search::Trial& trial, std::uint64_t number) {
-  Failure failure{std::move(check), std::move(what), absl::StrCat("seed ", trial.seed), number, 1};
-  for (const faults::Fault& fault : trial.faults) {
-    absl::StrAppend(&failure.faults, failure.injected.empty() ? ": " : "; ", described_fault(fault));
-    failure.injected.push_back(published(fault));
-  }
-  if (trial.faults.empty()) failure.faults += ", without a fault";
-  const auto append = [](std::string* out, const Fault& fault) { *out += to_string(fault); };
-  failure.repeat = absl::StrCat("campaign.cluster.seed = ", trial.seed, trial.seed > INT64_MAX ? "U" : "",
-                                "; const auto result = campaign.run_with(program, {",
-                                absl::StrJoin(failure.injected, ", ", append), "});");
-  return failure;
-}
-
 // The function's own failures have the name of their check, and those of the oracle that of their verdict.
 std::string check_of(const search::Outcome& outcome) {
   const search::Verdict& verdict = outcome.verdict;
@@ -67,12 +56,12 @@ std::string check_of(const search::Outcome& outcome) {
 
 class CampaignCall {
  public:
-  CampaignCall(const Campaign& campaign, const Program& program)
+  CampaignCall(const Campaign& campaign, const Program& program, const std::string& input_code = "")
       : campaign_(campaign),
         program_(program),
         shared_(SharedProcesses::borrow(campaign)),
         settings_(settings_of(campaign)),
-        player_(campaign, program, *shared_, settings_) {}
+        player_(campaign, program, *shared_, settings_, input_code) {}
 
   Result run() {
     require_of_campaign(campaign_.gdb.empty(),
@@ -90,9 +79,7 @@ class CampaignCall {
       state.catalogue.outages.push_back({.faults = {fault}, .is_in_outage_stage = true});
     settings_.random_lists = campaign_.pairs;
     settings_.repeats = has_processes ? 1 : 0;
-    const bool can_fork = wt::harness::WorkerPool::is_available();
-    if (campaign_.jobs > 1 && !can_fork) warn("Campaign::jobs has no effect on Windows, which cannot fork.");
-    settings_.jobs = can_fork ? static_cast<std::size_t>(campaign_.jobs) : 1;
+    settings_.jobs = usable_jobs();
     settings_.time_ns = campaign_.time.count();
     if (campaign_.print_progress) {
       settings_.tell = [has_processes, console = search::Console(false)](const std::string& text,
@@ -102,8 +89,8 @@ class CampaignCall {
     }
     const wt::StatusOr<search::Plan> plan = search::Plan::make(state.catalogue, settings_);
     if (!plan.ok()) throw Error(ErrorCode::not_found, std::string(wt::message_of(plan.status())));
-    if (plan->required() == 0)
-      warn("The campaign tries no fault, because its function uses no client and never calls run.fault().");
+    if (plan->required() == 0 && !campaign_.only)
+      result_.failures.push_back({.check = "inconclusive", .what = kNoFault});
     require_of_campaign(campaign_.only.value_or(0) <= plan->required(),
                         absl::StrCat("There is no run ", campaign_.only.value_or(0),
                                      ": the last one of this program is ", plan->required(), "."));
@@ -130,16 +117,17 @@ class CampaignCall {
       return played;
     };
     std::vector<Fault> all = candidate_faults(baseline_run, state.catalogue, passes(), probe);
-    (void)finish();
+    require_of_campaign(finish().failures.size() + all.size() > 0, kNoFault);
     return all;
   }
 
   Result run_with(const std::vector<Fault>& chosen) {
     search::Script script{{{}, settings_.seed}};
-    check_faults(chosen, player_.options_of(script, false));
-    const auto is_unknown = [this](const Fault& fault) {
-      const bool is_deploy = fault.point.ends_with(" " + faults::Moment::under_load("").what);
-      return (has_request_name(fault) || is_deploy) && !shared_->named_faults.contains(fault.point);
+    detail::check_faults(chosen, player_.options_of(script, false));
+    const auto is_unknown = [this](const Fault& given) {
+      const faults::Fault fault = typed(given);
+      const bool is_deploy = fault.stem.ends_with(" " + faults::Moment::under_load("").what);
+      return (has_request_name(fault) || is_deploy) && !shared_->named_faults.contains(fault.stem);
     };
     if (std::ranges::any_of(chosen, is_unknown)) {
       search::Played baseline_run = play_baseline_run();
@@ -149,24 +137,17 @@ class CampaignCall {
       result_ = {};
       covered_ = {};
     }
-    for (const Fault& fault : chosen) {
+    for (const Fault& given : chosen) {
+      const faults::Fault fault = typed(given);
       const auto named =
-          fault.action.empty() ? shared_->named_faults.find(fault.point) : shared_->named_faults.end();
-      script.trial.faults.push_back(named == shared_->named_faults.end() ? typed(fault)
+          given.action.empty() ? shared_->named_faults.find(fault.stem) : shared_->named_faults.end();
+      script.trial.faults.push_back(named == shared_->named_faults.end() ? fault
                                                                          : named->second.at(fault.nth));
     }
     if (!campaign_.gdb.empty()) return debug(script);
     search::Played played = player_.play(script);
     take_run(script, played);
-    for (const Fault& fault : chosen) {
-      if (std::ranges::find(played.struck, fault, published) != played.struck.end()) continue;
-      result_.unreached.push_back(fault);
-      if (fault.action.empty() && !is_of_call(fault) &&
-          !CampaignPlayer::names_ever_passed().contains(fault.point) &&
-          !shared_->named_faults.contains(fault.point))
-        warn("The fault '" + fault.point +
-             "' has no effect, because no run has passed a point with this name.");
-    }
+    note_unreached(chosen, played);
     Result result = finish();
     shared_->tally.add_run(result, covered_, chosen.size(), campaign_.print_progress);
     if (!result.failures.empty()) delete_superseded_recording(program_, result.failures.front());
@@ -175,6 +156,48 @@ class CampaignCall {
 
  private:
   std::uint64_t passes() const { return static_cast<std::uint64_t>(std::max(1, campaign_.passes)); }
+
+  std::size_t usable_jobs() {
+    if (campaign_.jobs == 1) return 1;
+    if (!wt::harness::WorkerPool::is_available()) {
+      warn("Campaign::jobs has no effect on Windows, which cannot fork.");
+    } else if (wt::harness::is_in_test_run()) {
+      note("Campaign::jobs has no effect below 'wavetank test', where one thread runs at a time.");
+    } else {
+      return static_cast<std::size_t>(campaign_.jobs);
+    }
+    return 1;
+  }
+
+  void note_unreached(const std::vector<Fault>& chosen, const search::Played& played) {
+    std::vector<Fault> struck;
+    std::ranges::transform(played.struck, std::back_inserter(struck), published);
+    for (const Fault& fault : chosen) {
+      if (const auto found = std::ranges::find(struck, fault); found != struck.end()) {
+        struck.erase(found);
+        continue;
+      }
+      result_.unreached.push_back(fault);
+      const faults::Fault known = typed(fault);
+      if (known.kind == faults::Kind::own && !CampaignPlayer::names_ever_passed().contains(known.stem) &&
+          !shared_->named_faults.contains(known.stem))
+        warn("The fault '" + known.stem +
+             "' has no effect, because no run has passed a point with this name.");
+    }
+    if (result_.failures.empty() && result_.unreached.size() == chosen.size() &&
+        !std::ranges::all_of(chosen, &Fault::is_drawn))
+      result_.failures.push_back(
+          {.check = "inconclusive",
+           .what = "None of the faults has fired, so the run has tested none of them."});
+  }
+
+  Failure failure_of(std::string check, std::string what, const search::Trial& trial,
+                     std::uint64_t number) const {
+    Failure failure{std::move(check), std::move(what), faults_text(trial), number, 1};
+    std::ranges::transform(trial.faults, std::back_inserter(failure.injected), published);
+    failure.repeat = repeat_code(trial, player_.input_code());
+    return failure;
+  }
 
   search::Played play_baseline_run() {
     search::Script script{{{}, settings_.seed}};
@@ -249,7 +272,10 @@ class CampaignCall {
     shared_->tally.count_omissions(outcome.details);
     covered_.count(outcome.details);
     if (outcome.details.contains("repeatable")) add("repeatable", search::text_at(details, "repeatable"));
-    for (const std::string& text : search::texts_at(details, "notes")) note(text);
+    for (const std::string& text : search::texts_at(details, "notes")) {
+      note(text);
+      if (text.starts_with(kLeftThreadsNote)) shared_->tally.print_once(text);
+    }
     for (const std::string& text : search::texts_at(details, "warnings")) {
       note(text);
       if (campaign_.cluster.strict) return add("strict", text);
@@ -258,7 +284,11 @@ class CampaignCall {
     }
     if (outcome.verdict.known_defect.empty()) return;
     has_known_defect_ = true;
-    note("A run met a known defect: " + outcome.verdict.known_defect + ".");
+    const std::string& defect = outcome.verdict.known_defect;
+    const std::string text = absl::StrCat("A run met a known defect: ", defect, ". ",
+                                          wt::harness::diagnosis::client_defect::remedy_of(defect));
+    note(text);
+    shared_->tally.print_once(text);
   }
 
   void fail_unless_passed(const search::Summary& summary) {
@@ -378,8 +408,9 @@ std::vector<Fault> Campaign::faults(const Program& program) const {
   return CampaignCall(*this, program).candidates();
 }
 
-Result Campaign::run_with(const Program& program, const std::vector<Fault>& chosen) const {
-  return CampaignCall(*this, program).run_with(chosen);
+Result Campaign::run_described(const Program& program, const std::vector<Fault>& chosen,
+                               const std::string& input_code) const {
+  return CampaignCall(*this, program, input_code).run_with(chosen);
 }
 
 std::function<void(Run&)> with_oracle(const Campaign& campaign,
@@ -402,17 +433,6 @@ std::function<void(Run&)> with_oracle(const Campaign& campaign,
   };
 }
 
-std::string to_string(const Fault& fault) {
-  using wt::harness::string_literal;
-  std::string text = "{.point = " + string_literal(fault.point);
-  if (!fault.action.empty()) absl::StrAppend(&text, ", .action = ", string_literal(fault.action));
-  absl::StrAppend(&text, ", .nth = ", fault.nth);
-  if (!fault.api.empty()) absl::StrAppend(&text, ", .api = ", string_literal(fault.api));
-  if (!fault.error.empty()) absl::StrAppend(&text, ", .error = ", string_literal(fault.error));
-  if (fault.delay_ms != 0) absl::StrAppend(&text, ", .delay_ms = ", fault.delay_ms);
-  return text + "}";
-}
-
 std::string to_string(const Failure& failure) {
   mark_asserted(failure, &detail::AssertedFailure::is_shown);
   return failure_text(failure);
@@ -424,10 +444,6 @@ std::string failure_text(const Failure& failure) {
                          : absl::StrCat(failure.check, " in ", failure.times, " of them, first in run ",
                                         failure.run, " (", failure.faults, ")\n");
   if (!failure.what.empty()) absl::StrAppend(&text, "  ", failure.what, "\n");
-  for (const Fault& fault : failure.injected) {
-    if (typed(fault).subject() == faults::Subject::request)
-      absl::StrAppend(&text, "  Fault: ", typed(fault).name(), "\n");
-  }
   text += failure.evidence.empty() ? failure.timeline : failure.evidence;
   if (!failure.repeat.empty()) absl::StrAppend(&text, "To repeat it: ", failure.repeat, "\n");
   if (!failure.recording.empty()) text += wt::harness::recording_commands(failure.recording);
@@ -439,7 +455,7 @@ std::string Result::report() const {
                                   wt::harness::counted(std::ssize(failures), "kind"), " of failure\n");
   for (const Failure& failure : failures) text += to_string(failure);
   for (const Fault& fault : unreached)
-    text += "The run did not reach this fault: " + in_words(typed(fault)) + "\n";
+    text += "The run did not reach this fault: " + wt::harness::printable(fault.name()) + "\n";
   for (const std::string& note : notes) text += "Note: " + wt::harness::printable(note) + "\n";
   return text + summary + (failures.empty() ? calls::coverage_text(coverage) : "");
 }

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/core/simulation/rule_request.h"
-#include "harness/embed/api/cluster_impl.h"
-
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
@@ -20,7 +17,8 @@ class Candidates {
 
   void add_named(const std::string& name, std::uint64_t last, std::uint64_t count) {
     if (!names_.insert(name).second) return;
-    for (const std::uint64_t nth : faults::spread(last, count)) all_.push_back({name, "", nth});
+    for (const std::uint64_t nth : faults::spread(last, count))
+      all_.push_back(published(faults::own_fault(name).at(nth)));
   }
 
   // The faults of a process depend on which record is in work, so they need more passes than the cluster's.
@@ -53,26 +51,16 @@ class Candidates {
     return probes;
   }
 
-  std::vector<Fault> take() { return std::move(all_); }
+  std::vector<Fault> take() {
+    for (Fault& fault : all_) fault.is_drawn = true;
+    return std::move(all_);
+  }
 
  private:
   const std::uint64_t passes_;
   std::vector<Fault> all_;
   std::set<std::string> names_;
 };
-
-// The rule of such a fault is known to be valid.
-bool is_listed(const Fault& fault) {
-  const faults::Passes passes = {{faults::counter_name({.point = fault.point, .site = {fault.api}}), 1}};
-  if (fault.api.empty())
-    return std::ranges::any_of(faults::point_faults(passes, 1), [&fault](const faults::Fault& one) {
-      return is_same_kind(published(one), fault);
-    });
-  const faults::Fault known = typed(fault);
-  const faults::RequestRow* const row = faults::find_request(fault.api);
-  return row != nullptr && row->kinds.has(known.kind) &&
-         is_same_kind(published(faults::request_fault(known.kind, known.site)), fault);
-}
 
 }  // namespace
 
@@ -95,15 +83,10 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
     if (fault.kind == faults::Kind::point) candidates.add({fault});
   }
   candidates.add_passed(baseline_run);
-  const std::vector<faults::Fault> of_requests = faults::request_faults(baseline_run.passes, passes);
-  candidates.add(of_requests);
-  for (faults::Fault fault : baseline_run.has_processes() ? of_requests : std::vector<faults::Fault>()) {
-    // A process may use Pulsar's C++ client, which needs a refusal of its own.
-    if (std::exchange(fault.error, faults::kPulsarCppRefusal) == faults::kPulsarRefusal)
-      candidates.add({fault});
-  }
+  candidates.add(faults::request_faults(baseline_run.passes, passes));
   std::vector<Fault> probes = candidates.probes();
   candidates.add_calls(baseline_run);
+  if (baseline_run.has_real_clients) candidates.add(faults::lasting_faults(baseline_run.passes, passes));
   for (const faults::Fault& fault : call_faults(baseline_run, 1)) probes.push_back(published(fault));
   for (const Fault& fault : probes) {
     const search::Played played = probe(fault);
@@ -121,31 +104,14 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
   return candidates.take();
 }
 
-void check_faults(const std::vector<Fault>& chosen, const Options& options) {
-  std::optional<Cluster> probe;
-  for (const Fault& fault : chosen) {
-    if (fault.nth == 0) throw Error(ErrorCode::invalid_argument, "The occurrences of a point count from 1.");
-    if (fault.action.empty() && fault != Fault{fault.point, "", fault.nth}) {
-      throw Error(
-          ErrorCode::invalid_argument,
-          "The fault " + to_string(fault) + " has an API, an error or a delay, so it needs an action.");
-    }
-    if (fault.action.empty() || is_listed(fault)) continue;
-    const auto request = wt::harness::rule_request(faults::rule_of(typed(fault)));
-    if (!request.ok()) detail::ClusterImpl::raise(request.status());
-    if (!probe) detail::ClusterImpl::of(probe.emplace(options)).is_campaign_run = true;
-    detail::unwrap(probe->execute(json::serialize(*request)));
-  }
-}
-
-bool has_request_name(const Fault& fault) {
+bool has_request_name(const faults::Fault& fault) {
   const auto has_kind = [&fault](const faults::KindRow& row) {
-    if (row.subject > faults::Subject::replicas || !fault.point.starts_with(std::string(row.name) + " "))
+    if (row.subject > faults::Subject::replicas || !fault.stem.starts_with(std::string(row.name) + " "))
       return false;
-    const std::string rest = fault.point.substr(row.name.size() + 1);
+    const std::string rest = fault.stem.substr(row.name.size() + 1);
     return faults::find_request(rest.substr(0, rest.find(' '))) != nullptr;
   };
-  return fault.action.empty() && !CampaignPlayer::names_ever_passed().contains(fault.point) &&
+  return !fault.has_rule() && !CampaignPlayer::names_ever_passed().contains(fault.stem) &&
          std::ranges::any_of(faults::kKinds, has_kind);
 }
 

@@ -17,12 +17,8 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
                                     std::uint64_t passes,
                                     const std::function<search::Played(const Fault&)>& probe);
 
-// Throws Error for a fault whose rule a cluster with these options rejects. A run would take that for a
-// failure of the program.
-void check_faults(const std::vector<Fault>& chosen, const Options& options);
-
 // Whether it is named like a fault at a request of a process, such as "kill before Produce invoices".
-bool has_request_name(const Fault& fault);
+bool has_request_name(const faults::Fault& fault);
 
 }  // namespace sim
 }  // namespace v1

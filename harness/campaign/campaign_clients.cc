@@ -19,37 +19,8 @@
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
-using wt::harness::json_access::bytes_at;
-using wt::harness::json_access::number_at;
 
 namespace {
-
-Record record_in(const json::object& from, const std::string& topic) {
-  const std::optional<std::string> key = bytes_at(from, "key");
-  const std::optional<std::string> value = bytes_at(from, "value");
-  Record record{from.at("partition").to_number<int>(),
-                number_at(from, "offset", -1),
-                key.value_or(""),
-                value.value_or(""),
-                key.has_value(),
-                value.has_value()};
-  record.topic = bytes_at(from, "topic").value_or(topic);
-  record.entry = number_at(from, "entry", -1);
-  record.batch_index = number_at<int>(from, "batch_index", -1);
-  record.delivery_count = record.entry < 0 ? number_at<int>(from, "delivery_count", -1)
-                                           : number_at<int>(from, "redelivery_count", 0) + 1;
-  if (const json::value* const headers = from.if_contains("header_list")) {
-    for (const json::value& header : headers->as_array())
-      record.headers.push_back(
-          {bytes_at(header.as_object(), "name").value_or(""), bytes_at(header.as_object(), "value")});
-  }
-  return record;
-}
-
-void append_records(const json::object& answer, const std::string& topic, std::vector<Record>& out) {
-  for (const json::value& one : answer.at("records").as_array())
-    out.push_back(record_in(one.as_object(), topic));
-}
 
 // Text stays text, so that the timeline can show it. The command `send` would replace a '%' in text.
 json::object value_fields(const std::optional<std::string>& value,
@@ -64,23 +35,16 @@ json::object value_fields(const std::optional<std::string>& value,
   return fields;
 }
 
-json::array header_fields(const std::vector<Record::Header>& headers) {
-  json::array list;
-  for (const Record::Header& header : headers) {
-    if (!wt::is_utf8(header.name))
-      throw Error(ErrorCode::invalid_argument, "The name of a header must be UTF-8.");
-    json::object fields;
-    fields["name"] = header.name;
-    if (header.value && wt::is_utf8(*header.value)) fields["value"] = *header.value;
-    if (header.value && !wt::is_utf8(*header.value))
-      fields["value_base64"] = absl::Base64Escape(*header.value);
-    list.emplace_back(std::move(fields));
-  }
-  return list;
-}
-
-std::string quoted_bytes(const std::string& bytes) {
-  return "\"" + wt::harness::printable(bytes) + "\"";
+json::object send_fields(const TopicRecord& record) {
+  if ((record.value_json && !record.value) || (record.key_json && !record.key) || record.encoding ||
+      record.key_encoding)
+    throw Error(ErrorCode::invalid_argument,
+                "A simulated producer sends bytes. Only Cluster::write encodes JSON text with a schema.");
+  json::object fields = value_fields(*record.value, record.key.optional());
+  if (!record.value) fields["tombstones"] = true;
+  if (!record.headers.empty()) fields["header_list"] = detail::header_fields(record.headers);
+  if (record.timestamp_ms != -1) fields["timestamp_ms"] = record.timestamp_ms;
+  return fields;
 }
 
 }  // namespace
@@ -100,6 +64,7 @@ class ClientCalls {
                                                      : absl::StrCat(kind.substr(kind.rfind('_') + 1), " ",
                                                                     ++cluster()->client_count);
     cluster()->raised_timeouts.add_client(name, settings.longest_timeout);
+    if (client_.run_ == nullptr) cluster()->expect_client();
     // A producer that could not begin is refused whatever it does.
     try {
       execute(settings.constructor, name,
@@ -143,12 +108,11 @@ class ClientCalls {
   }
 
   // Returns the field `position` of the response.
-  std::optional<std::int64_t> send(calls::Call which, const std::string& topic, const OutgoingRecord& record,
+  std::optional<std::int64_t> send(calls::Call which, const std::string& topic, const TopicRecord& record,
                                    const char* position) {
-    json::object fields = value_fields(record.value, record.key);
+    json::object fields = send_fields(record);
     fields["topic"] = topic;
     fields["partition"] = partition_of(topic, record);
-    if (!record.headers.empty()) fields["header_list"] = header_fields(record.headers);
     const std::optional<json::object> answer = call(which, "send", std::move(fields));
     if (!answer) return std::nullopt;
     return answer->at(position).to_number<std::int64_t>();
@@ -165,7 +129,8 @@ class ClientCalls {
     const std::optional<json::object> answer = call(which, "poll", std::move(fields));
     if (!answer) return std::nullopt;
     std::vector<Record> records;
-    append_records(*answer, "", records);
+    for (const json::value& one : answer->at("records").as_array())
+      records.push_back(detail::to_record(one.as_object(), ""));
     return records;
   }
 
@@ -198,7 +163,7 @@ class ClientCalls {
     return std::nullopt;
   }
 
-  int partition_of(const std::string& topic, const OutgoingRecord& record) {
+  int partition_of(const std::string& topic, const TopicRecord& record) {
     if (record.partition != -1) return record.partition;
     if (!record.key) return 0;
     const json::object answer = detail::unwrap(
@@ -212,27 +177,14 @@ class ClientCalls {
 
 std::vector<Record> Run::records(const std::string& topic) {
   detail::ClusterImpl::of(impl_.cluster()).await_leaders(topic);
-  std::vector<Record> records;
-  std::vector<std::pair<int, std::int64_t>> unread{{-1, 0}};
-  while (!unread.empty()) {
-    const json::object request{{"do", "read_records"},
-                               {"topic", topic},
-                               {"partition", unread.back().first},
-                               {"from", unread.back().second},
-                               {"decode", false}};
-    unread.pop_back();
+  return detail::read_records(topic, -1, 0, [&](const json::object& request) {
     std::string error;
-    const std::optional<json::object> page = impl_.call(request, &error);
+    std::optional<json::object> page = impl_.call(request, &error);
     if (!page)
       throw Error(ErrorCode::invalid_argument, "The records of '" + topic + "' cannot be read: " + error,
                   error);
-    append_records(*page, topic, records);
-    if (!page->contains("more")) continue;
-    for (const json::value& rest : page->at("more").as_array())
-      unread.emplace_back(rest.at("partition").to_number<int>(), rest.at("offset").to_number<std::int64_t>());
-  }
-  std::ranges::stable_sort(records, {}, &Record::partition);
-  return records;
+    return *std::move(page);
+  });
 }
 
 // A client of a run's cluster would bypass the run, whose faults begin with its first client.
@@ -262,7 +214,7 @@ std::optional<std::int64_t> Producer::send(const std::string& topic, const std::
   if (partition < 0) throw Error(ErrorCode::invalid_argument, "A partition cannot be negative.");
   return send_record(topic, {.value = value, .partition = partition});
 }
-std::optional<std::int64_t> Producer::send_record(const std::string& topic, const OutgoingRecord& record) {
+std::optional<std::int64_t> Producer::send_record(const std::string& topic, const TopicRecord& record) {
   return ClientCalls(*this).send(calls::Call::send, topic, record, "base_offset");
 }
 bool Producer::begin() {
@@ -352,7 +304,7 @@ PulsarProducer::PulsarProducer(Cluster& cluster, const std::string& topic,
 std::optional<std::int64_t> PulsarProducer::send(const std::string& value, int partition) {
   return send_record({.value = value, .partition = partition});
 }
-std::optional<std::int64_t> PulsarProducer::send_record(const OutgoingRecord& record) {
+std::optional<std::int64_t> PulsarProducer::send_record(const TopicRecord& record) {
   return ClientCalls(*this).send(calls::Call::pulsar_send, topic_, record, "entry");
 }
 bool PulsarProducer::begin() {
@@ -388,19 +340,6 @@ bool PulsarConsumer::acknowledge(const std::optional<std::string>& value) {
 bool PulsarConsumer::negative_acknowledge(const std::optional<std::string>& value) {
   return ClientCalls(*this).succeeds(calls::Call::pulsar_negative_acknowledge, "negative_acknowledge",
                                      value_fields(value));
-}
-
-std::string to_string(const Record& record) {
-  std::string text =
-      absl::StrCat("{", wt::harness::printable(record.topic), "-", record.partition,
-                   record.entry < 0 ? ", offset " : ", entry ", std::max(record.offset, record.entry));
-  if (record.has_key || !record.key.empty()) absl::StrAppend(&text, ", key ", quoted_bytes(record.key));
-  absl::StrAppend(&text, ", value ", record.has_value ? quoted_bytes(record.value) : "null");
-  for (const Record::Header& header : record.headers)
-    absl::StrAppend(&text, ", ", wt::harness::printable(header.name), "=",
-                    header.value ? quoted_bytes(*header.value) : "null");
-  if (record.delivery_count > 0) absl::StrAppend(&text, ", delivery ", record.delivery_count);
-  return text + "}";
 }
 
 }  // namespace sim

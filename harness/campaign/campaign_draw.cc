@@ -77,7 +77,8 @@ std::size_t draw_index(wt::RandomStream& random, const std::vector<std::uint64_t
 
 // Such a process stays down until Run::heal().
 bool takes_process_down(const Fault& fault) {
-  return fault.action == "pause" || fault.action.starts_with("crash");
+  return fault.action == "pause" || fault.action.starts_with("crash") ||
+         (fault.action.empty() && faults::kBrokerFailures.has(typed(fault).kind));
 }
 
 bool takes_controller_down(const Fault& fault) {
@@ -87,8 +88,8 @@ bool takes_controller_down(const Fault& fault) {
 // A program cannot be expected to make progress without two brokers, or to recover without the controller.
 bool can_join(const std::vector<Fault>& list, const Fault& fault) {
   return std::ranges::none_of(list, [&fault](const Fault& other) {
-    return other == fault || takes_controller_down(other) || takes_controller_down(fault) ||
-           (takes_process_down(other) && takes_process_down(fault));
+    return (is_same_kind(other, fault) && other.nth == fault.nth) || takes_controller_down(other) ||
+           takes_controller_down(fault) || (takes_process_down(other) && takes_process_down(fault));
   });
 }
 
@@ -155,14 +156,18 @@ class FaultDrawer {
   // Other faults also make calls fail, but hardly ever with their effect.
   void add_call(const FaultRange& range) {
     calls_.families.push_back({range});
-    calls_.weights.push_back(typed(*range.fault).kind == faults::Kind::lost_responses ? 3 : 2);
+    const faults::Fault outage = typed(*range.fault);
+    const bool has_effect = faults::row_of(outage.kind).has(faults::loses_response) &&
+                            !faults::row_of(outage.kind).has(faults::loses_request);
+    const bool changes_state = !outage.has_rule() || faults::changes_state(outage.site.api);
+    calls_.weights.push_back(!changes_state ? 1 : has_effect ? 3 : 2);
   }
 
   // The ranges arrive in the order of their points. Inside the cluster, the points that share the first word
   // of their names form a family, so that a path with many steps does not crowd out the others.
   void add(const FaultRange& range) {
     const Fault& fault = *range.fault;
-    if (is_of_call(fault)) return add_call(range);
+    if (is_outage(fault)) return add_call(range);
     std::size_t index = fault.api.empty() ? kClusterSource : kRequestSource;
     if (fault.action.empty()) index = kOwnSource;
     Source& source = sources_.at(index);
@@ -250,6 +255,10 @@ void add_shifted_sublists(const std::vector<Fault>& faults, FaultLists& out) {
   }
 }
 
+bool is_named_without_rule(const Fault& fault) {
+  return fault.action.empty() && !typed(fault).has_rule();
+}
+
 // A long list may have reached its bug by a detour, so this searches for a pair of one of its faults and
 // either another of them or a fault of the program's own, each at an early pass.
 void add_related_pairs(const std::vector<Fault>& faults, const std::vector<Fault>& candidates,
@@ -265,7 +274,7 @@ void add_related_pairs(const std::vector<Fault>& faults, const std::vector<Fault
   for (const Fault& fault : faults) add_kind(fault);
   const std::size_t listed = kinds.size();
   for (const Fault& fault : candidates) {
-    if (fault.action.empty() && kinds.size() < kMostPairs) add_kind(fault);
+    if (is_named_without_rule(fault) && kinds.size() < kMostPairs) add_kind(fault);
   }
   const std::size_t limit = out.size() + kMostPairs;
   for (const auto& [first, second] : kPasses) {
@@ -285,7 +294,7 @@ void add_own_faults(const std::vector<Fault>& candidates, FaultLists& out) {
   constexpr std::size_t kMostFaults = 30;
   const std::size_t limit = out.size() + kMostFaults;
   for (const Fault& fault : candidates) {
-    if (fault.action.empty() && fault.nth == 1 && out.size() < limit) out.push_back({fault});
+    if (is_named_without_rule(fault) && fault.nth == 1 && out.size() < limit) out.push_back({fault});
   }
 }
 
@@ -303,7 +312,9 @@ bool is_same_kind(const Fault& a, const Fault& b) {
 
 std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most) {
   if (candidates.empty() || most < 1) return {};
-  return FaultDrawer(candidates, seed).draw_list(static_cast<std::uint64_t>(most));
+  std::vector<Fault> list = FaultDrawer(candidates, seed).draw_list(static_cast<std::uint64_t>(most));
+  for (Fault& fault : list) fault.is_drawn = true;
+  return list;
 }
 
 std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
@@ -315,6 +326,9 @@ std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
   if (faults.size() <= kMostShifted) add_shifted_sublists(faults, simpler);
   if (faults.size() == 2) add_own_faults(candidates, simpler);
   if (faults.size() > 2) add_related_pairs(faults, candidates, simpler);
+  for (std::vector<Fault>& list : simpler) {
+    for (Fault& fault : list) fault.is_drawn = true;
+  }
   return simpler;
 }
 

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "harness/campaign/call_table.h"
-#include "harness/process/faults/fault.h"
+#include "harness/embed/api/public_faults.h"
+#include "harness/search/trial.h"
 #include "wavetank/campaign.h"
 
 namespace wavetank {
@@ -12,28 +13,25 @@ namespace sim {
 namespace calls = wt::harness::calls;
 namespace faults = wt::harness::faults;
 
-inline bool is_of_call(const Fault& fault) {
-  return fault.action.empty() && calls::find_call_fault(fault.point).has_value();
-}
+using detail::published;
 
-// Any other fault without an action becomes one of the program's own, which strikes any point with its name.
+// It also knows the outages of simulated clients' calls.
 inline faults::Fault typed(const Fault& fault) {
-  if (fault.action.empty())
-    return calls::find_call_fault(fault.point).value_or(faults::own_fault(fault.point)).at(fault.nth);
-  return faults::rule_fault(fault.point, fault.action, fault.api, fault.error, fault.delay_ms).at(fault.nth);
+  const faults::Fault known = detail::typed(fault);
+  return known.has_rule() ? known : calls::find_call_fault(known.stem).value_or(known).at(known.nth);
 }
 
-// A fault that is aimed at a process has only its name.
-inline Fault published(const faults::Fault& fault) {
-  if (!fault.has_rule() || fault.target.is_service) return {fault.stem, "", fault.nth};
-  return {fault.point, fault.action, fault.nth, fault.site.api, fault.error, fault.delay_ms};
+// Whether it makes the calls of the function's own clients fail for as long as they try.
+inline bool is_outage(const Fault& fault) {
+  if (!fault.action.empty()) return false;
+  const faults::Fault known = typed(fault);
+  return known.has_rule() || known.subject() == faults::Subject::call;
 }
 
-inline std::string described_fault(const faults::Fault& fault) {
-  const bool is_named = fault.target.is_service || fault.subject() == faults::Subject::process ||
-                        fault.subject() == faults::Subject::input;
-  return is_named ? fault.name() : faults::in_words(fault);
-}
+// "seed 1: refuse Produce #1; crashes before sending #2"
+std::string faults_text(const wt::harness::search::Trial& trial);
+// `input_code` is empty for a function without an input.
+std::string repeat_code(const wt::harness::search::Trial& trial, const std::string& input_code);
 
 // Returns whether the program itself must recover from the fault, and not just its client.
 bool needs_recovery(const Fault& fault);

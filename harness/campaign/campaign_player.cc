@@ -6,6 +6,7 @@
 
 #include "harness/campaign/campaign_explain.h"
 #include "harness/embed/api/cluster_impl.h"
+#include "harness/host/system/test_run.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -33,6 +34,24 @@ std::string difference_between(const search::Played& first, const std::vector<Pr
   return text;
 }
 
+// Below the scheduler, it gives a run its own schedule, random bytes and date.
+class ScheduledRun {
+ public:
+  ScheduledRun(const search::Trial& trial, TimePoint date, const std::string& input_code) {
+    constexpr std::size_t kMaxDescription_bytes = 8000;
+    wt::harness::begin_test_case();
+    const std::string description = faults_text(trial) + "\nTo repeat it: " + repeat_code(trial, input_code);
+    link_.begin(trial.seed, wt::harness::shortened(description, kMaxDescription_bytes).c_str());
+    link_.set_date(date.time_since_epoch().count());
+  }
+  ScheduledRun(const ScheduledRun&) = delete;
+  ScheduledRun& operator=(const ScheduledRun&) = delete;
+  ~ScheduledRun() { link_.end(); }
+
+ private:
+  const RunLink& link_ = *wt::harness::run_link();
+};
+
 }  // namespace
 
 Options FunctionPlayer::options_of(const search::Script& script, bool is_recorded) const {
@@ -44,6 +63,12 @@ Options FunctionPlayer::options_of(const search::Script& script, bool is_recorde
   options.real_delays = true;  // without, nothing happens between two steps
   options.print_timeouts = false;
   options.timeline = false;
+  // Every run creates and checks all partitions of these topics. Each broker still coordinates one.
+  for (const char* const name : {"offsets.topic.num.partitions", "transaction.state.log.num.partitions",
+                                 "share.coordinator.state.topic.num.partitions"}) {
+    if (options.config_files.empty())
+      options.broker_configs.try_emplace(name, std::to_string(std::max(3, options.brokers)));
+  }
   return options;
 }
 
@@ -57,9 +82,13 @@ search::Played FunctionPlayer::play_once(const search::Script& script, bool is_r
   Options options = options_of(script, is_recorded);
   // The limit also bounds the replay from which a failure's timeline comes.
   if (is_recorded && !shared_.has_oracle) options.recording = run_recording();
-  RunImpl run(options, date + script.variant * between_variants, script, shared_, settings_);
+  const TimePoint start = date + script.variant * between_variants;
+  std::optional<ScheduledRun> scheduled;
+  if (wt::harness::run_link() != nullptr) scheduled.emplace(script.trial, start, input_code_);
+  RunImpl run(options, start, script, shared_, settings_);
   judges_broker() ? run.add_judge() : detail::ClusterImpl::of(run.cluster()).witness.reset();
   search::Played played = run.play(program_);
+  scheduled.reset();
   if (!settings_.out.empty()) {
     wt::harness::Session& session = detail::ClusterImpl::of(run.cluster()).session();
     (void)session.stop_recording();  // A replay says when it is incomplete.

@@ -12,8 +12,12 @@ class FunctionPlayer : public search::Player {
   using Program = std::function<void(Run&)>;
 
   FunctionPlayer(const Campaign& campaign, Program program, SharedProcesses& shared,
-                 const search::Settings& settings)
-      : campaign_(campaign), program_(std::move(program)), shared_(shared), settings_(settings) {}
+                 const search::Settings& settings, std::string input_code = "")
+      : campaign_(campaign),
+        program_(std::move(program)),
+        shared_(shared),
+        settings_(settings),
+        input_code_(std::move(input_code)) {}
 
   search::Played play(const search::Script& script) override;
   void release() override { shared_.clear_snapshots(); }
@@ -22,6 +26,8 @@ class FunctionPlayer : public search::Player {
   search::Played play_once(const search::Script& script, bool is_recorded,
                            const std::function<void(RunImpl&, search::Played&)>& inspect = nullptr);
   Options options_of(const search::Script& script, bool is_recorded) const;
+  // See repeat_code().
+  const std::string& input_code() const noexcept { return input_code_; }
 
  protected:
   virtual bool judges_broker() const noexcept { return false; }
@@ -33,6 +39,7 @@ class FunctionPlayer : public search::Player {
   const Program program_;
   SharedProcesses& shared_;
   const search::Settings& settings_;
+  const std::string input_code_;
 };
 
 // It also plays runs twice, to show that the function repeats, and keeps what its test framework needs.

@@ -1,5 +1,6 @@
 #include "harness/campaign/campaign_run.h"
 
+#include <absl/cleanup/cleanup.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
@@ -17,8 +18,9 @@
 #include "harness/core/journal/json_access.h"
 #include "harness/core/simulation/campaign_notes.h"
 #include "harness/embed/api/cluster_impl.h"
+#include "harness/host/system/test_run.h"
+#include "harness/search/fault_injector.h"
 #include "harness/search/virtual_runner.h"
-#include "sim/cluster/storage_services.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/warnings.h"
 
@@ -50,12 +52,72 @@ RunImpl::RunImpl(const Options& options, TimePoint date, search::Script script, 
       last_call_(began_) {
   detail::ClusterImpl::of(cluster_).is_campaign_run = true;
   detail::ClusterImpl::of(cluster_).session().share_printed_warnings(shared_.printed_cluster_warnings);
-  if (options.recording.where != Recording::Where::off)
+  if (options.recording.where != Recording::Where::off || wt::harness::run_link() != nullptr)
     taps_.emplace(detail::ClusterImpl::of(cluster_).session().simulated(), has_faults() ? SIZE_MAX : 0);
+  if (options.recording.where != Recording::Where::off && has_faults())
+    cluster_.execute(search::faults_note(script_.trial.faults));
 }
+
+wt::cluster::Cluster& RunImpl::simulated() {
+  return detail::ClusterImpl::of(cluster_).session().simulated().cluster();
+}
+
+void RunImpl::look(absl::FunctionRef<void()> work) {
+  real_clients_ ? detail::ClusterImpl::of(cluster_).on_own_thread(work) : work();
+}
+
+// --- real clients ---
+
+void RunImpl::admit_real_clients() {
+  const std::scoped_lock lock(admission_);
+  if (real_clients_) return;
+  if (wt::harness::run_link() == nullptr) {
+    const std::string message =
+        "A campaign's cluster has addresses only below the scheduler, which needs Linux. Run "
+        "'wavetank test -- PROGRAM', or add to CMake: "
+        "target_link_libraries(PROGRAM PRIVATE wavetank::scheduler). "
+        "Simulated clients need no address, and a sim::Process has them in its environment.";
+    note_failure("no.scheduler", message);
+    throw Error(ErrorCode::invalid_argument, message);
+  }
+  real_clients_.emplace(*this, *taps_).begin();
+  // A new leader refuses the first write, which would use a fault up without showing anything.
+  const auto is_ready = [this](const View&) { return find_obstacle().empty(); };
+  (void)detail::ClusterImpl::of(cluster_).wait_until(is_ready, std::chrono::milliseconds(100), false);
+}
+
+// Another thread may yet ask for an address, and would get no turn while this one waits in virtual time.
+void RunImpl::admit_threads() {
+  const RunLink* const link = wt::harness::run_link();
+  if (link != nullptr && link->thread_name(0) != nullptr) admit_real_clients();
+}
+
+bool RunImpl::pass_time(Duration by) {
+  admit_threads();
+  if (!real_clients_) return false;
+  limit_calls();
+  real_clients_->sleep(by);
+  return true;
+}
+
+void RunImpl::begin_wait(Duration timeout) {
+  admit_threads();
+  if (!real_clients_) return;
+  limit_calls();
+  real_clients_->allow_wait(timeout);
+}
+
+void RunImpl::end_wait(bool has_succeeded) {
+  if (real_clients_ && !failed()) real_clients_->note_wait(has_succeeded);
+}
+
+// --- the function ---
 
 void RunImpl::call_program(const std::function<void(Run&)>& program) {
   Run run(*this);
+  std::atomic<detail::RunHooks*>& hooks = detail::ClusterImpl::of(cluster_).run;
+  hooks = this;
+  const absl::Cleanup unhook = [&hooks] { hooks = nullptr; };
   try {
     with_assertions(*this, [&] { program(run); });
   } catch (const Ended&) {
@@ -162,6 +224,10 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
     detail::RunPort port(*this);
     port_ = &port;
     call_program(program);
+    if (real_clients_) {
+      real_clients_->end(played_);
+      real_clients_.reset();
+    }
     if (port.processes() != nullptr) take_processes();
     is_concluded = has_history_ && !port.failed() && keeps_processes();
     if (is_concluded) {
@@ -191,8 +257,6 @@ void RunImpl::expect_exactly_once() {
 
 // It comes last, so that it moves no pass of a fault point and adds nothing to the oracle's history.
 void RunImpl::judge_broker() {
-  if (detail::ClusterImpl::of(cluster_).has_given_empty_address && !has_connections_)
-    played_.remarks.notes.emplace(kNoAddressNote);
   if (played_.failure.empty() && played_.remarks.cut == wt::harness::process::Cut::none)
     judge_->judge(played_, detail::ClusterImpl::of(cluster_).raised_timeouts.longest().count());
   judge_.reset();
@@ -208,7 +272,9 @@ void RunImpl::conclude() {
   }
   played_.failure = check_;
   played_.failure_text = what_;
-  played_.remarks.trace = wt::fold64(cluster_.trace_hash(), played_.remarks.trace);
+  if (!played_.known_stall.empty() && cluster_.finding()) played_.known_stall.clear();
+  if (!played_.has_real_clients)
+    played_.remarks.trace = wt::fold64(cluster_.trace_hash(), played_.remarks.trace);
   played_.has_simulated_clients = !client_names_.empty();
   // The judge ends what the program has left open, so the run without faults is kept as it is now.
   if (judge_ != nullptr && script_.counts_passes) played_.recording = whole_recording_of(*this);
@@ -226,6 +292,7 @@ void RunImpl::note_failure(const std::string& check, const std::string& what) {
   check_ = check;
   what_ = what;
   if (check == "exception") failing_exception_ = std::current_exception();
+  if (real_clients_) real_clients_->note_failure();
 }
 
 void RunImpl::fail(const std::string& check, const std::string& what) {
@@ -242,7 +309,7 @@ void RunImpl::note_event(std::string_view who, const std::string& what) {
 void RunImpl::heal() {
   healed_ = true;
   if (port_->processes() != nullptr) work_end_ns();
-  count_hits();
+  look([this] { count_hits(); });
   if (steps_) steps_->end_outages();
   cluster_.execute(wt::harness::kHealBeginsNote);
   cluster_.remove_rules();
@@ -258,7 +325,8 @@ void RunImpl::heal() {
       cluster_.now() + kPatience + detail::ClusterImpl::of(cluster_).raised_timeouts.longest();
   for (;;) {
     bring_back();
-    const std::string obstacle = find_obstacle();
+    std::string obstacle;
+    look([&] { obstacle = find_obstacle(); });
     if (obstacle.empty()) break;
     if (cluster_.now() >= limit)
       fail("liveness.partition",
@@ -270,45 +338,32 @@ void RunImpl::heal() {
 
 // What runs is left alone: to start it again would be one more fault.
 void RunImpl::bring_back() {
-  const json::value controllers = ask({{"get", "quorum"}}).at("controllers");
-  for (const json::value& one : controllers.as_array()) {
-    if (one.at("status") == "running") continue;
-    const char* const command = one.at("status") == "paused" ? "resume_controller" : "restart_controller";
-    cluster_.execute(json::serialize(json::object{{"do", command}, {"controller", one.at("id")}}));
-  }
-  const json::value registry = ask({{"get", "registry"}}).at("state");
-  if (registry != "running")
-    cluster_.execute(registry == "paused" ? R"({"do":"resume_registry"})" : R"({"do":"restart_registry"})");
-  wt::cluster::Cluster& simulated = detail::ClusterImpl::of(cluster_).session().simulated().cluster();
-  for (std::size_t i = 0; i < simulated.storage().bookies().size(); ++i) {
-    if (!simulated.storage().bookies()[i].running)
-      cluster_.execute(json::serialize(json::object{{"do", "restart_bookie"}, {"bookie", i + 1}}));
-  }
-  for (const int broker : cluster_.brokers()) {
-    if (steps_ && steps_->has_lost(broker)) continue;
-    if (simulated.options().replicated)
-      cluster_.execute(json::serialize(json::object{{"do", "set_disk_bytes"}, {"broker", broker}}));
-    const BrokerStatus status = cluster_.broker_status(broker);
-    if (status == BrokerStatus::paused) cluster_.resume(broker);
-    if (status == BrokerStatus::down) cluster_.restart(broker);
-    cluster_.execute(json::serialize(json::object{{"do", "open_port"}, {"broker", broker}}));
+  const auto is_lost = [this](const json::object& command) {
+    return steps_ && steps_->has_lost(wt::harness::json_access::number_at<int>(command, "broker", -1));
+  };
+  std::vector<json::object> commands;
+  look([&] {
+    for (const int broker : simulated().options().replicated ? simulated().broker_ids() : std::vector<int>())
+      commands.push_back({{"do", "set_disk_bytes"}, {"broker", broker}});
+    std::ranges::move(search::revivals(simulated()), std::back_inserter(commands));
+    for (const int broker : simulated().broker_ids()) {
+      if (!simulated().accepts(broker)) commands.push_back({{"do", "open_port"}, {"broker", broker}});
+    }
+  });
+  for (const json::object& command : commands) {
+    if (!is_lost(command)) cluster_.execute(json::serialize(command));
   }
 }
 
 std::string RunImpl::find_obstacle() {
-  wt::cluster::Cluster& simulated = detail::ClusterImpl::of(cluster_).session().simulated().cluster();
-  const wt::controller::ImagePtr image = simulated.image();
+  const wt::controller::ImagePtr image = simulated().image();
   if (image == nullptr) return "no controller is active";
   std::string found;
   image->for_each_topic([&](const wt::controller::TopicState& topic) {
     for (std::int32_t i = 0; found.empty() && i < topic.partition_count(); ++i)
-      found = wt::harness::scenario::partition_obstacle(simulated, topic.name, i);
+      found = wt::harness::scenario::partition_obstacle(simulated(), topic.name, i);
   });
-  return found.empty() && !simulated.settled() ? "a broker lacks the latest metadata" : found;
-}
-
-json::object RunImpl::ask(const json::object& question) {
-  return wt::cluster::parse_answer(cluster_.query(json::serialize(question)));
+  return found.empty() && !simulated().settled() ? "a broker lacks the latest metadata" : found;
 }
 
 // --- clients ---
@@ -334,9 +389,18 @@ void RunImpl::remove_client(const std::string& name) noexcept {
   }
 }
 
+Cluster& RunImpl::cluster_for_function() {
+  admit_threads();
+  limit_calls();
+  return cluster_;
+}
+
 void RunImpl::limit_calls() {
-  if (std::uncaught_exceptions() > 0) return;  // it is ending, and its destructors may call
-  const TimePoint now = cluster_.now();
+  if (std::uncaught_exceptions() > 0 || !is_on_own_thread())
+    return;  // A run that ends has destructors that call.
+  if (real_clients_ && real_clients_->is_overdue()) throw Ended();
+  if (real_clients_) return;
+  const TimePoint now = detail::to_time_point(simulated().kernel().now());
   calls_ = std::exchange(last_call_, now) == now ? calls_ + 1 : 0;
   if (calls_ > kMostCallsAtOnce || now - began_ > kLongestRun)
     fail("liveness.program", "The function never returns. " + cluster_.waiting_report());
@@ -360,8 +424,7 @@ std::optional<json::object> RunImpl::call(const json::object& request, std::stri
 // --- the public faces ---
 
 Cluster& Run::cluster() const {
-  impl_.limit_calls();
-  return impl_.cluster();
+  return impl_.cluster_for_function();
 }
 Run& Run::named(const std::string& client) {
   if (client.empty()) throw Error(ErrorCode::invalid_argument, "The name of a client cannot be empty.");
@@ -384,7 +447,8 @@ void Run::expect_exactly_once() {
 }
 void Run::expect(bool holds, const std::string& check, const std::string& what) {
   impl_.note_expectation(check);
-  if (!holds) impl_.fail(check, what);
+  if (holds) return;
+  impl_.is_on_own_thread() ? impl_.fail(check, what) : impl_.note_failure(check, what);
 }
 
 }  // namespace sim

@@ -2,14 +2,18 @@
 #pragma once
 
 #include <map>
+#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include "harness/campaign/call_watch.h"
 #include "harness/campaign/campaign_faults.h"
+#include "harness/campaign/real_clients.h"
 #include "harness/check/traffic/taps.h"
+#include "harness/embed/api/cluster_impl.h"
 #include "harness/search/fault_steps.h"
 #include "harness/search/player.h"
 #include "sim/kernel/hash.h"
@@ -39,7 +43,7 @@ inline constexpr std::string_view kOwnFaultActor = "fault";
 
 class RunJudge;
 
-class RunImpl final : private search::OutageHost {
+class RunImpl final : private search::OutageHost, private detail::RunHooks {
  public:
   // The cluster's clock begins at `date`.
   RunImpl(const Options& options, TimePoint date, search::Script script, SharedProcesses& shared,
@@ -48,7 +52,6 @@ class RunImpl final : private search::OutageHost {
   // The broker's guarantees are checked after the program, which must not have begun.
   void add_judge();
   void expect_exactly_once();
-  void note_connection() noexcept { has_connections_ = true; }
   // Runs the program to its end, its failure, or a violated invariant.
   search::Played play(const std::function<void(Run&)>& program);
   const search::Script& script() const noexcept { return script_; }
@@ -105,6 +108,8 @@ class RunImpl final : private search::OutageHost {
   // --- what Run, Producer and Consumer do ---
   Cluster& cluster() noexcept { return cluster_; }
   wt::RandomStream& random() noexcept { return random_; }
+  // Returns the cluster for the function, which may call from any thread.
+  Cluster& cluster_for_function();
   // Counts one more call, and ends a program that goes on for ever.
   void limit_calls();
   void note_event(std::string_view who, const std::string& what);
@@ -112,12 +117,14 @@ class RunImpl final : private search::OutageHost {
   bool is_healed() const noexcept { return healed_; }
   // Only the first failure of a run counts.
   void note_failure(const std::string& check, const std::string& what);
+  void explain_failure(const std::string& sentences) { what_ += (what_.empty() ? "" : "\n  ") + sentences; }
   void note_assertion(const detail::Assertion& assertion);
+  // Only the thread that runs the function can be ended.
+  bool is_on_own_thread() const noexcept { return std::this_thread::get_id() == thread_; }
   [[noreturn]] void fail(const std::string& check, const std::string& what);
   Run& named_run(const std::string& client) { return named_runs_.try_emplace(client, *this).first->second; }
   // Returns the name, which is numbered if `wanted` is empty or has been used.
   std::string name_client(const std::string& wanted);
-  // Calls and the judge then wait longer.
   void note_expectation(const std::string& check);
   void remove_client(const std::string& name) noexcept;
   // The answer, or nothing and the error when a client was refused or gave up.
@@ -128,9 +135,19 @@ class RunImpl final : private search::OutageHost {
 
   void call_program(const std::function<void(Run&)>& program);
   void note_foreign_exception();
+  void admit_real_clients() override;
+  void admit_threads();
+  bool pass_time(Duration by) override;
+  void begin_wait(Duration timeout) override;
+  void end_wait(bool has_succeeded) override;
+  // Runs `work` where it can touch the simulation.
+  void look(absl::FunctionRef<void()> work);
+  wt::cluster::Cluster& simulated();
+  void arm_services(std::vector<faults::Fault> ruled);
   void conclude();
   bool tests_recovery() const;
   void count_hits();
+  void count_lookups();
   void plan_end(wt::TimeNs end_ns) override;
   void close_abandoned_connections() override;
   std::uint64_t exits() const override;
@@ -146,7 +163,6 @@ class RunImpl final : private search::OutageHost {
   // Returns what has not recovered yet, or nothing.
   std::string find_obstacle();
   void judge_broker();
-  json::object ask(const json::object& question);
 
   SharedProcesses& shared_;
   detail::RunPort* port_ = nullptr;
@@ -157,13 +173,12 @@ class RunImpl final : private search::OutageHost {
   std::optional<calls::CallWatch> call_watch_;                     // from the first call on
   std::array<std::uint64_t, calls::kCalls.size()> call_counts_{};  // until the run is healed
   std::set<std::string> expectations_;
-  bool has_connections_ = false;  // A process has connected.
   std::optional<wt::harness::traffic::Taps> taps_;
   const wt::TimeNs epoch_ns_;
   wt::RandomStream random_;
   search::Played played_;
   std::optional<wt::harness::process::Pace> pace_;
-  std::vector<faults::Fault> ruled_;  // The faults or counters with a rule, until their hits are known.
+  std::vector<faults::Fault> ruled_;  // The faults of steps_.
   std::optional<search::FaultSteps> steps_;
   // The index of each process's fault in played_.steps, and its passes.
   std::map<std::string, std::pair<std::size_t, std::uint64_t>> process_passes_;
@@ -187,6 +202,10 @@ class RunImpl final : private search::OutageHost {
   std::string check_;
   std::string what_;
   std::exception_ptr failing_exception_;
+  const std::thread::id thread_ = std::this_thread::get_id();
+  bool has_counted_hits_ = false;
+  std::mutex admission_;
+  std::optional<RealClients> real_clients_;  // Its thread uses the other members.
 };
 
 }  // namespace sim

@@ -1,11 +1,15 @@
 // The faults of a run: their rules, their passes, and the steps that follow when they have struck.
+#include <absl/cleanup/cleanup.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "harness/campaign/call_outage.h"
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_port.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
+#include "harness/search/fault_injector.h"
 #include "harness/search/virtual_runner.h"
 
 namespace wavetank {
@@ -43,11 +47,24 @@ std::vector<json::object> delay_rules(const search::Script& script) {
 
 void RunImpl::arm() {
   if (std::exchange(armed_, true)) return;
+  detail::ClusterImpl& impl = detail::ClusterImpl::of(cluster_);
+  std::vector<faults::Fault> of_any_client;
+  std::vector<faults::Fault> of_services;
+  if (script_.counts_passes) of_any_client = faults::counters_of(impl.session().options().cluster);
+  // An oracle's run lasts as long as its outages need, so they all belong to its services.
+  for (const faults::Fault& fault : script_.trial.faults) {
+    if (fault.has_rule()) (fault.target.is_service || pace_ ? of_services : of_any_client).push_back(fault);
+  }
+  wt::Status status;
+  if (!of_any_client.empty()) look([&] { status = impl.injector().arm(of_any_client); });
+  if (!status.ok()) note_failure("exception", std::string(wt::message_of(status)));
+  if (wt::harness::run_link() == nullptr) arm_services(std::move(of_services));
+}
+
+void RunImpl::arm_services(std::vector<faults::Fault> ruled) {
   wt::harness::Session& session = detail::ClusterImpl::of(cluster_).session();
-  ruled_ = script_.counts_passes ? faults::counters_of(session.options().cluster) : script_.trial.faults;
-  std::erase_if(ruled_, [](const faults::Fault& fault) { return !fault.has_rule(); });
-  std::vector<faults::Fault> armed = ruled_;
-  for (faults::Fault& fault : armed) {
+  ruled_ = ruled;
+  for (faults::Fault& fault : ruled) {
     if (fault.kind == faults::Kind::zombie && fault.target.is_service) fault.delay_ms = kLongestZombie_ms;
   }
   search::FaultSteps::Hooks hooks;
@@ -60,21 +77,31 @@ void RunImpl::arm() {
     port_->processes()->crash(fault.target.main_pid);
   };
   hooks.outage_host = this;
-  if (const wt::Status status = steps_.emplace(session, std::move(armed), hooks).arm(); !status.ok())
+  if (const wt::Status status = steps_.emplace(session, std::move(ruled), hooks).arm(); !status.ok())
     throw Error(ErrorCode::invalid_argument, std::string(wt::message_of(status)));
   if (script_.schedule == search::Script::Schedule::usual || has_staged_input_) return;
   for (const json::object& rule : delay_rules(script_)) cluster_.execute(json::serialize(rule));
 }
 
-// A rule that the program has removed cannot tell any more, and is not reported as unreached.
 void RunImpl::count_hits() {
-  const std::vector<faults::Fault> ruled = std::exchange(ruled_, {});
-  for (std::size_t index = 0; steps_ && index < steps_->rules().size() && !ruled.empty(); ++index) {
-    const json::object answer = ask({{"get", "rule"}, {"rule", steps_->rules()[index]}});
-    const json::value* const hits = answer.if_contains("hits");
-    if (!script_.counts_passes && (hits == nullptr || *hits != 0)) played_.struck.push_back(ruled[index]);
-    if (script_.counts_passes && hits != nullptr)
-      played_.passes[faults::counter_name(ruled[index])] = hits->to_number<std::uint64_t>();
+  if (!armed_ || std::exchange(has_counted_hits_, true)) return;
+  // A rule that the program has removed cannot tell any more, and is not reported as unreached.
+  for (std::size_t index = 0; steps_ && index < steps_->rules().size(); ++index) {
+    const auto state = simulated().rules().state(steps_->rules()[index]);
+    if (!state || state->hits > 0) played_.struck.push_back(ruled_[index]);
+  }
+  for (const search::FaultInjector::Armed& armed : detail::ClusterImpl::of(cluster_).injector().armed()) {
+    if (script_.counts_passes) played_.passes[faults::counter_name(armed.fault)] = armed.hits;
+    if (!script_.counts_passes && armed.hits > 0) played_.struck.push_back(armed.fault);
+  }
+  if (script_.counts_passes && (real_clients_ || played_.has_real_clients)) count_lookups();
+}
+
+// No rule counts these, because the cluster's points cover the few that simulated clients make.
+void RunImpl::count_lookups() {
+  for (const search::ClientRequest& request : taps_->so_far().requests) {
+    const faults::RequestRow* const row = faults::find_request(request.api);
+    if (row != nullptr && row->role == faults::Role::lookup) ++played_.passes[faults::counter_name(*row)];
   }
 }
 
@@ -106,13 +133,16 @@ void RunImpl::strike(const faults::Fault& fault) {
   played_.struck.push_back(fault);
   const wt::TimeNs time_ns = std::chrono::nanoseconds(cluster_.now().time_since_epoch()).count() - epoch_ns_;
   played_.struck_ns = played_.struck_ns.value_or(time_ns);
-  const std::string words = described_fault(fault);
+  const std::string words = wt::harness::printable(fault.name());
   note_event(kOwnFaultActor, words);
   fault_events_.push_back({time_ns, words, false, std::string(kOwnFaultActor)});
 }
 
 bool RunImpl::fault(const std::string& name) {
   const std::uint64_t pass = ++played_.own_passes[name];
+  if (pass == 1 && faults::fault_named(name))
+    throw Error(ErrorCode::invalid_argument,
+                "'" + name + "' is one of Wavetank's own faults. Choose another name.");
   const auto has_name = [&name](const faults::Fault& one) { return one.stem == name; };
   return std::ranges::any_of(script_.trial.faults, has_name) && strikes(faults::own_fault(name), pass);
 }
@@ -129,17 +159,27 @@ std::optional<json::object> RunImpl::call_client(calls::Call which, const std::s
   });
   wt::harness::Session& session = detail::ClusterImpl::of(cluster_).session();
   std::optional<calls::CallOutage> outage;
+  const absl::Cleanup end_outage = [&] {
+    if (outage) (void)session.driver().call([&outage] { outage.reset(); });
+  };
   const std::size_t event = events_.size();
   if (has_outages && chosen != script_.trial.faults.end()) {
     strike(*chosen);
-    outage.emplace(session, chosen->kind, row, client);
+    look([&] { outage.emplace(session.core(), chosen->kind, row, client); });
   }
-  if (!call_watch_) call_watch_.emplace(session.simulated().cluster());
-  call_watch_->begin(which, client);
+  look([&] {
+    if (!call_watch_) call_watch_.emplace(simulated());
+    call_watch_->begin(which, client);
+  });
   std::optional<json::object> response = call(request, &error);
-  const calls::CallWatch::Progress progress = call_watch_->end(response.has_value());
+  calls::CallWatch::Progress progress;
+  bool has_struck = false;
+  look([&] {
+    progress = call_watch_->end(response.has_value());
+    has_struck = outage && outage->has_struck();
+  });
   if (outage) events_.at(event).end = cluster_.now();
-  if (outage && !outage->has_struck())
+  if (outage && !has_struck)
     std::erase_if(played_.struck,
                   [&](const auto& one) { return one.stem == chosen->stem && one.nth == nth; });
   for (const faults::Kind kind : calls::kOutages) {

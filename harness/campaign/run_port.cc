@@ -110,7 +110,6 @@ wt::TimeNs RunPort::next_due() const {
 
 std::uint64_t RunPort::connect_listener(std::size_t listener) {
   if (failed() || !simulated_.listening(listener)) return 0;
-  run_.note_connection();
   wt::ConnectionId connection = 0;
   runner_.accept(listener, "", [&connection](wt::ConnectionId id) { connection = id; });
   return simulated_.streams().exists(connection) ? connection : 0;

@@ -68,15 +68,13 @@ std::string RunTally::omissions_text() const {
 
 void RunTally::add_search(const Result& result, bool prints_progress) {
   if (result.failures.empty() && prints_progress) print_coverage(result.runs, result.coverage);
-  print_once(result, kNoAddressNote);
-  print_once(result, kNoRecordNote);
+  if (std::ranges::count(result.notes, kNoRecordNote) > 0) print_once(std::string(kNoRecordNote));
 }
 
 void RunTally::add_run(const Result& result, const wt::harness::calls::CoverageCounter& covered,
                        std::uint64_t faults, bool prints_progress) {
   covered_.add(covered);
   has_failed_run_ = has_failed_run_ || !result.failures.empty();
-  print_once(result, kNoAddressNote);
   ++runs_;
   if (std::ranges::count(result.notes, kNoRecordNote) > 0) ++empty_runs_;
   faults_ += faults;
@@ -84,9 +82,10 @@ void RunTally::add_run(const Result& result, const wt::harness::calls::CoverageC
   prints_progress_ = prints_progress;
 }
 
-void RunTally::print_once(const Result& result, std::string_view note) {
-  if (std::ranges::count(result.notes, note) > 0 && printed_.insert(note).second)
-    std::fprintf(stderr, "wavetank: %s\n", std::string(note).c_str());
+void RunTally::print_once(const std::string& note) {
+  constexpr std::size_t kMostPrinted = 50;
+  if (printed_.size() < kMostPrinted && printed_.insert(note).second)
+    std::fprintf(stderr, "wavetank: %s\n", wt::harness::printable(note).c_str());
 }
 
 }  // namespace sim

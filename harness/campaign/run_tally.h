@@ -20,9 +20,8 @@ namespace sim {
 
 inline constexpr std::string_view kNoRecordNote =
     "No record was written by a client, so nothing was shown about writes.";
-inline constexpr std::string_view kNoAddressNote =
-    "The function has asked for an address, but a campaign's cluster has no sockets, so no real client has "
-    "connected. Use simulated clients or a sim::Process.";
+inline constexpr std::string_view kLeftThreadsNote =
+    "These threads have outlived the run that started them: ";
 
 class RunTally {
  public:
@@ -42,17 +41,16 @@ class RunTally {
   void add_search(const Result& result, bool prints_progress);
   void add_run(const Result& result, const wt::harness::calls::CoverageCounter& covered, std::uint64_t faults,
                bool prints_progress);
+  void print_once(const std::string& note);
 
  private:
-  void print_once(const Result& result, std::string_view note);
-
   struct Omitted {
     std::uint64_t runs = 0;
     std::set<std::string> sentences;
   };
 
   std::map<wt::clients::Gap, Omitted> omitted_;
-  std::set<std::string_view> printed_;
+  std::set<std::string> printed_;
   std::uint64_t judged_runs_ = 0;
   std::uint64_t runs_ = 0;
   std::uint64_t empty_runs_ = 0;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/core/text/text.h"
+#include "harness/host/system/test_run.h"
 #include "harness/host/system/this_process.h"
 
 namespace wt::harness::search {
@@ -21,18 +22,16 @@ class Console {
     if (rewrites_) std::fputs("\r\033[K", stderr);
     if (!is_progress || rewrites_) {
       std::fputs(printable_lines(text).c_str(), stderr);
-    } else if (!text.empty() && Clock::now() - shown_ >= kBetweenLines) {
-      shown_ = Clock::now();
+    } else if (!text.empty() && real_now() - shown_ >= kBetweenLines) {
+      shown_ = real_now();
       std::fprintf(stderr, "%s%s\n", prefix_, text.c_str());
     }
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
-
   const char* prefix_;
   bool rewrites_;
-  Clock::time_point shown_ = Clock::now();
+  std::chrono::steady_clock::time_point shown_ = real_now();
 };
 
 }  // namespace wt::harness::search

@@ -22,7 +22,11 @@ Status FaultSteps::arm() {
     if (fault.subject() == faults::Subject::replicas)
       replication_faults_.emplace_back(session_, fault.kind, fault.site.topic, rule, hooks_.log,
                                        hooks_.now_ns);
-    if (fault.outage_ns() > 0) outages_.emplace_back(session_, fault, rule, *hooks_.outage_host, hooks_.log);
+    if (fault.outage_ns() > 0) {
+      const auto execute = [this](const std::string& command) { return session_.execute(command); };
+      outages_.emplace_back(session_.simulated().cluster(), execute, fault, rule, hooks_.outage_host,
+                            hooks_.log);
+    }
   }
   return ok_status();
 }

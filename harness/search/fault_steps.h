@@ -1,4 +1,4 @@
-// Arms the faults of a run, and takes the steps that a rule cannot take, in real or in virtual time.
+// Arms the faults that are aimed at the services of a run, and takes the steps that a rule cannot take.
 #pragma once
 
 #include <functional>
@@ -17,7 +17,7 @@ class FaultSteps {
     // It waits, and then kills and restarts the process that the rule has hit.
     std::function<void(std::uint32_t rule, const Fault& fault)> kill;
     ReplicationFault::Log log;
-    OutageHost* outage_host = nullptr;  // Only virtual time has outages.
+    OutageHost* outage_host = nullptr;
   };
 
   // Every fault must have a rule.

@@ -166,9 +166,7 @@ class SearchLoop {
 
   // The outages of calls have the last numbers but an earlier turn, so `first` does not stand for them.
   std::string describe_untried(const Trial& first) const {
-    const auto is_of_call = [this](std::size_t number) {
-      return plan_.at(number).has(faults::Subject::call);
-    };
+    const auto is_of_call = [this](std::size_t number) { return plan_.at(number).is_outage_of_function(); };
     const std::set<std::size_t>& untried = sweep_.untried();
     std::string sentence = absl::StrCat(counted(std::ssize(untried), "fault"), " of ", sweep_.required(),
                                         " had no run, such as '", first.name(), "'.");
@@ -176,6 +174,18 @@ class SearchLoop {
     if (outage == untried.end() || outage == untried.begin()) return sentence;
     return absl::StrCat(sentence, " They include ", std::ranges::count_if(untried, is_of_call),
                         " of the outages of calls, such as '", plan_.at(*outage).name(), "'.");
+  }
+
+  // Each outage of a function's clients makes another of its calls fail, so it counts as a kind.
+  bool has_untried_kind() const {
+    faults::KindSet tried;
+    for (std::size_t number = 0; number < plan_.required(); ++number) {
+      if (!sweep_.untried().contains(number)) tried.add(plan_.at(number).faults.front().kind);
+    }
+    return std::ranges::any_of(sweep_.untried(), [&](std::size_t number) {
+      const Trial trial = plan_.at(number);
+      return trial.is_outage_of_function() || !tried.has(trial.faults.front().kind);
+    });
   }
 
   void conclude() {
@@ -197,6 +207,8 @@ class SearchLoop {
     if (settings_.is_interrupted()) return summary.doubts.push_back(sentence);
     const std::string advice =
         absl::StrCat(" Raise ", settings_.option("time"), " or ", settings_.option("jobs"));
+    if (settings_.front_end == FrontEnd::campaign && has_untried_kind())
+      return summary.doubts.push_back(sentence + advice + ".");
     if (first.is_in_outage_stage) return summary.unseen.push_back(sentence + advice + ".");
     // A campaign's last runs are for the cluster's own points and for random pairs.
     if (first.has(faults::Subject::cluster) || plan_.is_random_list(*sweep_.untried().begin()))

@@ -24,7 +24,7 @@ std::uint64_t Outage::hits() const {
 }
 
 json::value Outage::execute(const json::object& command) {
-  return parse_or_null(session_.execute(json::serialize(command)));
+  return parse_or_null(execute_(json::serialize(command)));
 }
 
 void Outage::tell_brokers(const char* command, const std::vector<std::int32_t>& brokers) {
@@ -54,7 +54,7 @@ bool Outage::are_all_partitions_writable() const {
 void Outage::poll(TimeNs now_ns) {
   if (stage_ == Stage::armed && hits() > 0) begin(now_ns);
   if (stage_ != Stage::lasting) return;
-  if (faults::row_of(fault_.kind).has(faults::repeats)) follow_retries(now_ns);
+  if (host_ != nullptr && faults::row_of(fault_.kind).has(faults::repeats)) follow_retries(now_ns);
   if (now_ns >= end_ns_) return end(now_ns);
   if (now_ns < next_step_ns_) return;
   if (fault_.kind == Kind::broker_outage) follow_crash(now_ns);
@@ -63,12 +63,15 @@ void Outage::poll(TimeNs now_ns) {
 
 void Outage::begin(TimeNs now_ns) {
   stage_ = Stage::lasting;
-  end_ns_ = usual_end_ns_ =
-      now_ns + (host_.has_deploy() ? faults::Retries::kWithDeploy_ns : fault_.outage_ns());
+  const bool has_deploy = host_ != nullptr && host_->has_deploy();
+  end_ns_ = usual_end_ns_ = now_ns + (has_deploy ? faults::Retries::kWithDeploy_ns : fault_.outage_ns());
   retries_ = faults::Retries(now_ns);
-  next_step_ns_ = now_ns;
-  exits_ = host_.exits();
-  host_.plan_end(end_ns_);
+  const bool has_steps = fault_.kind == Kind::broker_outage || fault_.kind == Kind::rolling_restart;
+  next_step_ns_ = has_steps ? now_ns : kNever_ns;
+  if (host_ != nullptr) {
+    exits_ = host_->exits();
+    host_->plan_end(end_ns_);
+  }
   if (fault_.kind == Kind::cluster_outage) {
     log_("no broker can be reached", false);
     tell_brokers("close_port", cluster().broker_ids());
@@ -80,26 +83,29 @@ void Outage::end(TimeNs now_ns) {
   if (std::exchange(stage_, Stage::over) != Stage::lasting) return;
   if (faults::row_of(fault_.kind).has(faults::repeats)) execute({{"do", "remove_rule"}, {"rule", rule_}});
   if (fault_.kind == Kind::cluster_outage) tell_brokers("open_port", cluster().broker_ids());
-  if (fault_.kind == Kind::host_failure) host_.close_abandoned_connections();
-  if (!lost_broker_) tell_brokers("restart_broker", down_brokers());
+  if (fault_.kind == Kind::host_failure) host_->close_abandoned_connections();
+  // Without a host, the test may have stopped a broker itself.
+  const bool has_stopped_broker = fault_.kind == Kind::broker_outage || fault_.kind == Kind::rolling_restart;
+  if (!lost_broker_ && (host_ != nullptr || has_stopped_broker))
+    tell_brokers("restart_broker", down_brokers());
   log_(lost_broker_ ? absl::StrCat("broker ", *lost_broker_, " stays down, and others lead its partitions")
                     : "the outage ends",
        false);
-  host_.plan_end(now_ns);
+  if (host_ != nullptr) host_->plan_end(now_ns);
 }
 
 // Once the service has given up, the code behind its last retry has run, and more would only cost time.
 void Outage::follow_retries(TimeNs now_ns) {
   if (const std::uint64_t count = hits(); count != hits_) {
     retries_.note(now_ns, count - std::exchange(hits_, count));
-    commits_ = host_.commits();
+    commits_ = host_->commits();
   }
-  const bool has_moved_on = host_.commits() > commits_;
+  const bool has_moved_on = host_->commits() > commits_;
   const TimeNs given_up_ns = retries_.given_up_ns(has_moved_on ? kLongestRetryBesideCommits_ns
                                                                : process::RunLength::kLongestPause_ns);
-  const TimeNs bound_ns = host_.has_deploy() ? usual_end_ns_ : std::max(usual_end_ns_, retries_.bound_ns());
-  end_ns_ = host_.exits() > exits_ ? now_ns : std::min(given_up_ns, bound_ns);
-  host_.plan_end(end_ns_);
+  const TimeNs bound_ns = host_->has_deploy() ? usual_end_ns_ : std::max(usual_end_ns_, retries_.bound_ns());
+  end_ns_ = host_->exits() > exits_ ? now_ns : std::min(given_up_ns, bound_ns);
+  host_->plan_end(end_ns_);
 }
 
 // A broker is lost for good only if the cluster and its clients can do without it. A replicated log may need
@@ -125,7 +131,10 @@ void Outage::roll_on(TimeNs now_ns) {
   if (roll_steps_ == 2 * brokers.size()) return end(now_ns);
   const std::int32_t broker = brokers[roll_steps_ / 2];
   const bool stops = roll_steps_ % 2 == 0;
-  if (stops && roll_steps_ > 0 && !cluster().settled()) return;
+  if (stops && roll_steps_ > 0 && !cluster().settled()) {
+    if (host_ == nullptr) next_step_ns_ = now_ns + kSecond_ns;
+    return;
+  }
   log_(absl::StrCat("broker ", broker, stops ? " stops" : " starts again"), false);
   tell_brokers(stops ? "stop_broker" : "restart_broker", {broker});
   ++roll_steps_;

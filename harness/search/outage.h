@@ -33,12 +33,23 @@ class Outage {
  public:
   using Log = std::function<void(const std::string& text, bool struck)>;
 
-  Outage(Session& session, Fault fault, std::uint32_t rule, OutageHost& host, Log log)
-      : session_(session), fault_(std::move(fault)), rule_(rule), host_(host), log_(std::move(log)) {}
+  using Execute = std::function<std::string(const std::string& request)>;
+
+  // Without a host, the outage lasts for the table's time.
+  Outage(cluster::Cluster& cluster, Execute execute, Fault fault, std::uint32_t rule, OutageHost* host,
+         Log log)
+      : cluster_(cluster),
+        execute_(std::move(execute)),
+        fault_(std::move(fault)),
+        rule_(rule),
+        host_(host),
+        log_(std::move(log)) {}
 
   // Takes the next step if it is due. The cluster must stand still.
   void poll(TimeNs now_ns);
   void end(TimeNs now_ns);
+  // Without a host, poll() does nothing before this time unless a rule hits.
+  TimeNs next_step_ns() const { return is_under_way() ? std::min(end_ns_, next_step_ns_) : kNever_ns; }
   // The cluster does without this broker for the rest of the run.
   std::optional<std::int32_t> lost_broker() const { return lost_broker_; }
   bool is_under_way() const { return stage_ == Stage::lasting; }
@@ -46,7 +57,7 @@ class Outage {
  private:
   enum class Stage : std::uint8_t { armed, lasting, over };
 
-  cluster::Cluster& cluster() const { return session_.simulated().cluster(); }
+  cluster::Cluster& cluster() const { return cluster_; }
   std::uint64_t hits() const;
   json::value execute(const json::object& command);
   void tell_brokers(const char* command, const std::vector<std::int32_t>& brokers);
@@ -58,10 +69,11 @@ class Outage {
   void follow_crash(TimeNs now_ns);
   void roll_on(TimeNs now_ns);
 
-  Session& session_;
+  cluster::Cluster& cluster_;
+  Execute execute_;
   Fault fault_;
   std::uint32_t rule_;
-  OutageHost& host_;
+  OutageHost* host_;
   Log log_;
   Stage stage_ = Stage::armed;
   TimeNs usual_end_ns_ = 0;

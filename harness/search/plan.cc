@@ -122,9 +122,8 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
       plan.classes_.size() + (plan.by_kind_.empty() ? 0 : settings.random_lists) + plan.outages_.size();
   if (settings.time_ns > 0 && settings.only.empty() && !plan.by_kind_.empty())
     plan.size_ += kMaxFurtherRuns * plan.shards_;
-  const auto is_of_call = [](const Trial& trial) { return trial.has(faults::Subject::call); };
   const auto is_of_cluster = [](const Trial& trial) { return trial.has(faults::Subject::cluster); };
-  if (settings.time_ns > 0 && std::ranges::all_of(plan.outages_, is_of_call))
+  if (settings.time_ns > 0 && std::ranges::all_of(plan.outages_, &Trial::is_outage_of_function))
     plan.outage_turn_ =
         static_cast<std::size_t>(std::ranges::find_if(plan.classes_, is_of_cluster) - plan.classes_.begin());
   return plan;

@@ -2,6 +2,7 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_replace.h>
 
 #include <utility>
@@ -54,10 +55,10 @@ std::string language_of(const std::vector<std::vector<std::string>>& command_lin
   return "http";
 }
 
-std::string rule_text(const json::value& rule, const std::string& language, const char* cpp_name) {
+std::string rule_text(const json::value& rule, const std::string& language) {
   if (language == "http") return "POST /v1/rules " + json::serialize(rule);
   std::string text = language == "python" ? "wavetank" : language == "node" ? "await tank" : "tank";
-  if (language == "cpp") text = cpp_name;
+  if (language == "cpp") text = "cluster";
   const auto call = [&](const std::string& method, const std::string& argument) {
     text += "." + method_name(method, language) + "(" + argument + ")";
   };
@@ -76,6 +77,15 @@ std::string rule_text(const json::value& rule, const std::string& language, cons
     call(action, action == "answer" ? literal_of(member(rule, "error")) : "");
   }
   return language == "python" || language == "go" ? text : text + ";";
+}
+
+// The search has put the test and its part into each name.
+std::string injection_text(const std::vector<faults::Fault>& chosen) {
+  const auto append = [](std::string* out, const faults::Fault& fault) {
+    *out +=
+        "{" + string_literal(faults::any_client_fault(fault.kind, fault.site.api).at(fault.nth).name()) + "}";
+  };
+  return "tank.inject({" + absl::StrJoin(chosen, ", ", append) + "});";
 }
 
 }  // namespace wt::harness::search

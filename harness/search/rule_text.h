@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/process/faults/names.h"
 #include "harness/search/names.h"
 
 namespace wt::harness::search {
@@ -11,7 +12,9 @@ namespace wt::harness::search {
 // Returns "python", "java", "node" or "go" for the first command line that reveals one, and otherwise "http".
 std::string language_of(const std::vector<std::vector<std::string>>& command_lines);
 
-// `rule` is the body for POST /v1/rules. The language may also be "cpp", whose cluster has the given name.
-std::string rule_text(const json::value& rule, const std::string& language, const char* cpp_name = "cluster");
+// `rule` is the body for POST /v1/rules. The language may also be "cpp".
+std::string rule_text(const json::value& rule, const std::string& language);
+// Returns the C++ call that injects the faults of a test into the cluster `tank`.
+std::string injection_text(const std::vector<faults::Fault>& chosen);
 
 }  // namespace wt::harness::search

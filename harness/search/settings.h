@@ -10,6 +10,7 @@
 
 #include "harness/check/oracle/promises.h"
 #include "harness/check/oracle/roles.h"
+#include "harness/host/system/test_run.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::search {
@@ -19,8 +20,6 @@ class KnownFindings;
 enum class FrontEnd : std::uint8_t { command, campaign };
 
 struct Settings {
-  using Clock = std::chrono::steady_clock;
-
   FrontEnd front_end = FrontEnd::command;
 
   std::vector<std::string> only;
@@ -48,13 +47,13 @@ struct Settings {
   bool may_lower_jobs = false;  // The user has not chosen their number, so it must fit the services.
   DurationNs time_ns = 0;       // 0: no limit
   DurationNs timeout_ns = 0;    // of one run; 0: it follows from the runs without faults
-  Clock::time_point began = Clock::now();
+  std::chrono::steady_clock::time_point began = real_now();
   std::string out;  // The folder for the files of findings. If it is empty, none are kept.
   std::function<bool()> is_interrupted = [] { return false; };
   // It gets whole lines of news, or a line of progress that the next one replaces.
   std::function<void(const std::string& text, bool is_progress)> tell = [](const std::string&, bool) {};
 
-  DurationNs elapsed_ns() const { return std::chrono::nanoseconds(Clock::now() - began).count(); }
+  DurationNs elapsed_ns() const { return std::chrono::nanoseconds(real_now() - began).count(); }
   bool is_time_over() const { return time_ns > 0 && elapsed_ns() >= time_ns; }
   // The runs that are still going then are given up.
   bool is_grace_over() const { return time_ns > 0 && elapsed_ns() >= time_ns + time_ns / 10; }

@@ -390,11 +390,14 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
     text += indented("Accept:   --allow " + verdict.cause +
                      ", if the test demands more than the service promises");
   text += repeat;
-  for (const json::value& rule : example.rules)
-    text += indented("Rule:     " + (summary.is_of_tests() ? rule_text(rule, example.language, "tank")
-                                                           : rule_text(rule, summary.language)));
+  // A result that was read from a file has only the rules.
+  const bool injects = summary.is_of_tests() && example.language == "cpp" && !finding.trial.faults.empty();
+  if (injects) text += indented("Inject:   " + injection_text(finding.trial.faults));
+  for (const json::value& rule : injects ? json::array() : example.rules)
+    text +=
+        indented("Rule:     " + rule_text(rule, summary.is_of_tests() ? example.language : summary.language));
   if (!example.paste.empty()) text += wrapped_text("Paste:    " + example.paste, 3);
-  if (!example.steps.empty()) text += indented("Then:     " + example.steps);
+  if (!example.steps.empty() && !injects) text += indented("Then:     " + example.steps);
   if (example.recording.empty()) return text;
   text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +
                    example.recording);

@@ -43,6 +43,13 @@ struct Trial {
     }
     return std::move(*this);
   }
+  // It strikes the clients of a campaign's own function, and no service.
+  bool is_outage_of_function() const {
+    return is_in_outage_stage && std::ranges::all_of(faults, [](const Fault& fault) {
+             return fault.subject() == faults::Subject::call ||
+                    (fault.subject() == faults::Subject::request && !fault.target.is_service);
+           });
+  }
   bool has_deploy() const { return std::ranges::any_of(faults, &Fault::is_deploy); }
   // A handover needs time, so it comes once more input is waiting. A kill comes after an automatic commit.
   std::optional<DurationNs> deploy_delay_ns() const {

@@ -446,6 +446,10 @@ SearchState list_function_faults(Player& player, const Settings& settings, Playe
     // Nobody releases what is held, and the program may wait for it. A delay does the same for a while.
     if (fault.action != "hold") catalogue.listed.push_back(std::move(fault));
   }
+  if (baseline_run.has_real_clients) {
+    for (Fault& fault : faults::lasting_faults(baseline_run.passes, passes))
+      catalogue.outages.push_back({.faults = {std::move(fault)}, .is_in_outage_stage = true});
+  }
   for (const auto& [point, count] : baseline_run.own_passes) {
     const std::string limit = list_every_pass(point, count, catalogue);
     if (!limit.empty()) state.summary.limits.push_back(limit);

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/check/oracle/decision.h"
+#include "harness/check/oracle/known_defects.h"
 #include "harness/search/assessment.h"
 #include "harness/search/call_facts.h"
 #include "harness/search/command_output.h"
@@ -86,7 +87,7 @@ Script script_of(Trial trial, const Settings& settings, DurationNs usual_ns) {
   DurationNs limit_ns = usual_ns == 0 ? kFirstRunTimeout_ns : 120 * kSecond_ns + 5 * usual_ns;
   if (settings.timeout_ns > 0) limit_ns = settings.timeout_ns;
   if (settings.front_end == FrontEnd::command)
-    script.real_time.deadline = Settings::Clock::now() + std::chrono::nanoseconds(limit_ns);
+    script.real_time.deadline = real_now() + std::chrono::nanoseconds(limit_ns);
   if (settings.time_ns > 0 && !settings.lists_only) {
     const auto end = settings.began + std::chrono::nanoseconds(settings.time_ns + settings.time_ns / 10);
     script.real_time.deadline = std::min(script.real_time.deadline, end);
@@ -133,6 +134,13 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
   if (is_compared && oracle::SerialIds::may_explain(judgement) && serial_ids(script.run))
     judgement =
         serial_ids_->survival(*baseline, run, facts, controls, settings_.overrides).value_or(judgement);
+  if (!played.known_stall.empty()) {
+    judgement.verdict.kind = VerdictKind::not_judged;
+    judgement.verdict.known_defect = played.known_stall;
+  }
+  if (const std::string loss = oracle::describe_committed_loss(run.history);
+      !loss.empty() && oracle::is_failure(judgement.verdict.kind))
+    judgement.verdict.sentence += (judgement.verdict.sentence.empty() ? "" : " ") + loss;
   const VerdictKind kind = judgement.verdict.kind;
   Outcome outcome = is_compared ? outcome_of(judgement, *baseline, run, script.trial, facts, settings_)
                                 : Outcome{.verdict = judgement.verdict};

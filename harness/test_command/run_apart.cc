@@ -32,6 +32,10 @@ pid_t start_apart(const TestRun& run, const Start& start, const Descriptor& link
   Spawn spawn{own_program(), run.options(), start.environment, {{1, output.get()}, {2, output.get()}},
               start.folder,  false};
   spawn.arguments.insert(spawn.arguments.begin(), "wavetank");
+  if (!run.debugger.empty()) {
+    spawn.arguments.insert(spawn.arguments.end(), {"--debugger", run.debugger});
+    spawn.descriptors = {{0, STDIN_FILENO}, {1, STDERR_FILENO}, {2, STDERR_FILENO}};
+  }
   spawn.arguments.insert(spawn.arguments.end(), {kLaunchedOption, run.folder, "--"});
   spawn.arguments.insert(spawn.arguments.end(), start.command.begin(), start.command.end());
   if (link.is_open()) spawn.descriptors[kTrunkLink] = link.get();

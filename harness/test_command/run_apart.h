@@ -8,8 +8,8 @@
 
 namespace wt::harness::launch {
 
-// Both return the exit code, and leave all output in TestRun::output_file(). They may throw a
-// process::Problem.
+// Both return the exit code, and leave all output in TestRun::output_file(). A run with a debugger has the
+// user's terminal instead. They may throw a process::Problem.
 int run_apart(const TestRun& run, const std::function<void()>& each_second = nullptr);
 int run_apart(const TestRun& run, const Start& start);
 

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <optional>
 
 #include "harness/host/config/named_options.h"
@@ -77,6 +78,10 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   void note_for_failure(const std::string& text) override {
     if (facts_.notes.size() < kMaxTexts) facts_.notes.insert(text);
   }
+  void note_open_run(int pid, const std::string& description) override {
+    description.empty() ? void(open_runs_.erase(pid)) : void(open_runs_[pid] = description);
+    silence_ = {};  // A campaign prints nothing while its runs pass.
+  }
   void note_refused_port(std::int64_t port) override {
     constexpr std::size_t kMaxPorts = 10;
     if (facts_.refused_ports.size() < kMaxPorts) facts_.refused_ports.insert(port);
@@ -119,6 +124,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   const bool is_gradle_worker_ = is_gradle_worker(run_.command);
   GradleLink gradle_;
   RunFacts facts_;
+  std::map<int, std::string> open_runs_;  // by process id
   std::optional<Watch> search_;
   std::string recordings_;  // Their real folder, if the run is isolated.
   std::optional<process::Problem> failure_;
@@ -292,8 +298,10 @@ int TestHost::run() {
 }
 
 int TestHost::conclude(const process::Service& command) const {
+  for (const auto& [pid, description] : open_runs_)
+    tell_user("The program has ended in a run of a campaign, with " + description);
   if (ending_signal() != 0) return 128 + ending_signal();
-  if (!failure_ && command.exit_code == 0) return 0;
+  if (!failure_ && command.exit_code == 0) return open_runs_.empty() ? 0 : 1;
   for (const std::string& note : supervisor_->remarks().notes) tell_user("note: " + note);
   if (failure_) {
     tell_user(failure_->what);

@@ -10,8 +10,10 @@
 //   }
 //   const auto result = wavetank::sim::Campaign().run(shipping);  // result.ok(), result.report()
 //
-// Everything happens on the calling thread and in virtual time, without sockets: a call returns when it is
-// answered, whatever time that takes. docs/campaigns/campaigns.md is the guide.
+// With simulated clients, everything happens on the calling thread and in virtual time: a call returns when
+// it is answered, whatever time that takes. Below `wavetank test`, the function can also hand
+// `run.cluster().client_config()` or `pulsar_url()` to real clients. docs/campaigns/campaigns.md is the
+// guide.
 #pragma once
 
 #include <chrono>
@@ -25,6 +27,7 @@
 #include <vector>
 
 #include "wavetank/cluster.h"
+#include "wavetank/literals.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -53,25 +56,12 @@ class WAVETANK_API Run {
   // Ends the faults of the cluster, the clients and the processes: brokers come back, links are whole, and
   // every partition has its leader. fault() can still return true afterwards.
   void heal();
-  // Keys, values and the values of headers are any bytes.
-  struct Record {
-    using Header = TopicRecord::Header;  // Pulsar calls it a property.
-    int partition = 0;
-    std::int64_t offset = -1;  // A Pulsar consumer gets `entry` and `batch_index` instead.
-    std::string key{};
-    std::string value{};
-    bool has_key = false;
-    bool has_value = true;  // A tombstone has none.
-    std::vector<Header> headers{};
-    std::string topic{};
-    std::int64_t entry = -1;
-    int batch_index = -1;
-    int delivery_count = -1;  // Only share and Pulsar consumers get one, and it starts at 1.
-  };
+  using Record = TopicRecord;
   // Returns all committed records of a topic, by partition. Throws Error if they cannot all be read.
   std::vector<Record> records(const std::string& topic);
-  // What does not hold is a failure of that name, and ends the run. The assertions of Catch2, GoogleTest and
-  // RapidCheck fail a run too, if the program includes Wavetank's header for the framework.
+  // What does not hold is a failure of that name, and ends the run, unless another thread has called it. The
+  // assertions of Catch2, GoogleTest and RapidCheck fail a run too, if the program includes Wavetank's header
+  // for the framework.
   void expect(bool holds, const std::string& check, const std::string& what = {});
   // After the function, every run is checked for what the broker guarantees. With this call, the run also
   // fails if a record of a simulated client was lost after its acknowledgement, stored twice or reordered in
@@ -84,15 +74,8 @@ class WAVETANK_API Run {
   RunImpl& impl_;
   std::string client_name_;
 };
-using Record = Run::Record;
-
-struct OutgoingRecord {
-  std::string value{};
-  std::optional<std::string> key{};
-  std::vector<Record::Header> headers{};
-  // With -1 the key chooses as in Kafka's Java producer, for which the topic must exist. No key means 0.
-  int partition = -1;
-};
+using Record = TopicRecord;
+using OutgoingRecord = TopicRecord;
 
 // A client inside the simulation. It dies with its object as a process does, without telling the cluster.
 // It belongs to the run of a campaign, or to a test's own Cluster. While a call waits, for example before a
@@ -153,7 +136,8 @@ class WAVETANK_API Producer : public SimulatedClient {
   ~Producer();
   // The record's offset; nothing when it was refused, or when nobody knows what became of it.
   std::optional<std::int64_t> send(const std::string& topic, const std::string& value, int partition = 0);
-  std::optional<std::int64_t> send_record(const std::string& topic, const OutgoingRecord& record);
+  // Without a partition the key chooses, for which the topic must exist. No key means partition 0.
+  std::optional<std::int64_t> send_record(const std::string& topic, const TopicRecord& record);
   // False when it was refused: then only abort() helps, and a new producer when that fails, too.
   bool begin();
   bool commit();
@@ -239,7 +223,7 @@ class WAVETANK_API PulsarProducer : public SimulatedClient {
   PulsarProducer(Cluster& cluster, const std::string& topic, const PulsarProducerOptions& options = {});
   // These return the entry id, which is -1 if the broker had the message already, or nothing after a failure.
   std::optional<std::int64_t> send(const std::string& value, int partition = 0);
-  std::optional<std::int64_t> send_record(const OutgoingRecord& record);
+  std::optional<std::int64_t> send_record(const TopicRecord& record);
   bool begin();
   bool commit();
   bool abort();
@@ -267,18 +251,6 @@ class WAVETANK_API PulsarConsumer : public SimulatedClient {
   // Without a value these concern all polled messages, and else those with that value.
   bool acknowledge(const std::optional<std::string>& value = {});
   bool negative_acknowledge(const std::optional<std::string>& value = {});
-};
-
-// One fault: an action at one occurrence of a fault point.
-struct Fault {
-  std::string point{};
-  // It is empty for a fault that has a name in `point`: one of Run::fault, one that is aimed at a Process, or
-  // the outage of a simulated client's call, such as "outage: lose responses to Producer::commit".
-  std::string action{};
-  std::uint64_t nth = 1;      // The occurrences count from 1.
-  std::string api{};          // Only requests of this Kafka API or Pulsar command count as occurrences.
-  std::string error{};        // An action that responds gives this error, or else a retriable one.
-  std::int64_t delay_ms = 0;  // The action waits so long. With 0, the action `delay` takes 3 s.
 };
 
 struct Failure {
@@ -330,9 +302,9 @@ struct WAVETANK_API Result {
 };
 
 // First a run without a fault, and then the search of `wavetank explore`. Each fault that a Process and its
-// requests can meet is tried at a few places. The function's own points, the APIs of its simulated clients
+// requests can meet is tried at a few places. The function's own points, the APIs of its other clients
 // and the cluster's fault points follow, each with every action that makes sense there. Then come random
-// pairs, and last the outages that make each call of a simulated client fail, without its effect and with it.
+// pairs, and last the outages that make the calls of clients fail, without their effect and with it.
 struct WAVETANK_API Campaign {
   Options cluster{};                    // of each run; clock, drive and recording are set here
   int passes = 2;                       // occurrences of each point that get a fault
@@ -345,7 +317,7 @@ struct WAVETANK_API Campaign {
   // The campaign and its copies keep the snapshots of their processes here. Leave it alone.
   mutable std::shared_ptr<SharedProcesses> processes{};
   // run() starts no run after this real time, and uses what is left of it for other occurrences, other seeds
-  // and random lists. It fails as "inconclusive" if more than outages and the cluster's points was left.
+  // and random lists. It fails as "inconclusive" if more was left than some of the cluster's points.
   Duration time{0};
   int jobs = 1;  // With more, run() plays in forked copies of this process, which must have no other thread.
   // run() leaves out the faults whose names begin with these words, such as "zombie" or "cluster:".
@@ -353,18 +325,40 @@ struct WAVETANK_API Campaign {
   std::string promises{};  // with_oracle() reads this text as `explore --promises` reads its file.
   bool print_progress =
       true;  // It also prints the coverage of a pass: that of run_with() when the campaign ends.
-  // The clock begins here, by default on 1 January 2020, unless `cluster` has a date.
+  // The clock begins here, by default on 1 January 2020, unless `cluster` has a date. Below `wavetank test`,
+  // so does the date of this process in each run.
   TimePoint date = TimePoint(std::chrono::seconds(1'577'836'800));
   // Whatever a Process changes outside its folder is private to its run. It reaches only its outside_ports.
   bool isolated = true;
-  // Throws Error when the program has no run of the number `only`.
+  // Fails as "inconclusive" if the program meets no fault. Throws Error when it has no run of the number
+  // `only`.
   [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
   // The faults to draw lists from: those of the kinds that run() would try, and those of the program's own
-  // that it passes only after another fault. Throws Error when the program fails without faults.
+  // that it passes only after another fault. Throws Error when the program fails without faults, or meets
+  // none.
   std::vector<Fault> faults(const std::function<void(Run&)>& program) const;
-  // One run with exactly these faults. Throws Error when a point does not have the action.
+  // One run with exactly these faults. It fails as "inconclusive" if none of them fires, unless they were
+  // drawn. Throws Error when a point does not have the action.
   [[nodiscard]] Result run_with(const std::function<void(Run&)>& program,
-                                const std::vector<Fault>& chosen) const;
+                                const std::vector<Fault>& chosen) const {
+    return run_described(program, chosen, "");
+  }
+
+  // These call `program(run, input)`. The code that repeats a failure then has the input too: numbers, texts,
+  // records, containers and tuples as they are, and other types through their operator<<.
+  template <class Program>
+  std::vector<Fault> faults(const Program& program, const detail::InputOf<Program>& sample) const {
+    return faults([&](Run& one) { program(one, sample); });
+  }
+  template <class Program>
+  [[nodiscard]] Result run_with(const Program& program, const std::vector<Fault>& chosen,
+                                const detail::InputOf<Program>& input) const {
+    return run_described([&](Run& one) { program(one, input); }, chosen, detail::literal(input));
+  }
+
+ private:
+  Result run_described(const std::function<void(Run&)>& program, const std::vector<Fault>& chosen,
+                       const std::string& input_code) const;
 };
 
 // Returns a function for this campaign in which explore's oracle judges the processes (wavetank/process.h).
@@ -383,40 +377,15 @@ WAVETANK_API std::vector<Fault> draw_faults(const std::vector<Fault>& candidates
 WAVETANK_API std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
                                                            const std::vector<Fault>& candidates);
 
-// Returns the C++ code that Campaign::run_with accepts.
-WAVETANK_API std::string to_string(const Fault& fault);
-WAVETANK_API std::string to_string(const Record& record);
 WAVETANK_API std::string to_string(const Failure& failure);
 inline std::string to_string(const Result& result) {
   return result.report();
-}
-inline std::ostream& operator<<(std::ostream& out, const Fault& fault) {
-  return out << to_string(fault);
-}
-inline std::ostream& operator<<(std::ostream& out, const Record& record) {
-  return out << to_string(record);
 }
 inline std::ostream& operator<<(std::ostream& out, const Failure& failure) {
   return out << to_string(failure);
 }
 inline std::ostream& operator<<(std::ostream& out, const Result& result) {
   return out << to_string(result);
-}
-
-inline bool operator==(const Fault& a, const Fault& b) {
-  return a.point == b.point && a.action == b.action && a.nth == b.nth && a.api == b.api &&
-         a.error == b.error && a.delay_ms == b.delay_ms;
-}
-inline bool operator!=(const Fault& a, const Fault& b) {
-  return !(a == b);
-}
-// Records are equal if their keys, values and headers are.
-inline bool operator==(const Record& a, const Record& b) {
-  return a.key == b.key && (a.has_key == b.has_key || !a.key.empty()) && a.value == b.value &&
-         a.has_value == b.has_value && a.headers == b.headers;
-}
-inline bool operator!=(const Record& a, const Record& b) {
-  return !(a == b);
 }
 
 }  // namespace sim

@@ -28,8 +28,10 @@
 #include <utility>
 #include <vector>
 
+#include "wavetank/faults.h"
 #include "wavetank/incidents.h"
 #include "wavetank/printing.h"
+#include "wavetank/records.h"
 #include "wavetank/types.h"
 
 namespace wavetank {
@@ -38,9 +40,6 @@ inline namespace v1 {
 namespace detail {
 class ClusterImpl;
 class ViewImpl;
-
-template <class Text>
-using IfText = std::enable_if_t<std::is_convertible_v<const Text&, std::string_view>, int>;
 
 // The second argument of Cluster::write. It takes a record, a value, or a list of either.
 // NOLINTBEGIN(google-explicit-constructor): the conversions are its purpose.
@@ -74,7 +73,7 @@ class RecordsToWrite {
   std::vector<TopicRecord> take() { return std::move(records_); }
 
  private:
-  void add(std::string_view value) { records_.emplace_back().value.emplace(value); }
+  void add(Bytes value) { records_.emplace_back().value = std::move(value); }
 
   std::vector<TopicRecord> records_;
 };
@@ -226,7 +225,8 @@ class WAVETANK_API Cluster {
   ~Cluster();
 
   // --- where clients connect ---
-  // An address is empty if the cluster has no such port, as in a campaign. The call then says so.
+  // An address is empty if the cluster has no such port, and the call then says so. In a campaign these calls
+  // need the scheduler of `wavetank test`, and throw without it.
   std::string kafka_bootstrap() const;  // "127.0.0.1:…,127.0.0.1:…"
   std::string pulsar_url() const;       // "pulsar://127.0.0.1:…,127.0.0.1:…"
   std::string admin_url() const;        // "http://127.0.0.1:…": Pulsar's admin interface
@@ -238,7 +238,8 @@ class WAVETANK_API Cluster {
   std::string tls_ca_file() const;
   std::string tls_client_file() const;
   // Returns librdkafka settings that reach this cluster, also a secured one, and retry quickly. With a group
-  // they are those of a consumer that starts at the earliest offset.
+  // they are those of a consumer that starts at the earliest offset. In a campaign, waiting costs nothing, so
+  // the client keeps its own timers.
   std::map<std::string, std::string> client_config(const std::string& group = {}) const;
   // The same for one of several SASL users. Without a name, the first in alphabetical order logs in.
   std::map<std::string, std::string> client_config(const std::string& group, const std::string& user) const;
@@ -322,6 +323,10 @@ class WAVETANK_API Cluster {
   // predicate's exceptions pass through. It must use the view, because the cluster throws would_deadlock.
   [[nodiscard]] bool wait_until(const std::function<bool(const View&)>& predicate,
                                 Duration timeout = std::chrono::seconds(5));
+  // Waits until the group has committed past every committed record of these topics, and no transaction is
+  // open in any topic, so that records() has all its output. The timeout is that of wait_until().
+  [[nodiscard]] bool wait_drained(const std::string& group, const std::vector<std::string>& topics,
+                                  Duration timeout = std::chrono::seconds(5));
   std::string waiting_report() const;
   // With Drive::caller, runs one iteration of the event loop, which waits for at most this time.
   void pump(Duration at_most = Duration::zero());
@@ -329,6 +334,14 @@ class WAVETANK_API Cluster {
   // --- faults ---
   RuleBuilder on(std::string_view point);
   std::vector<std::string> points() const;
+  // Injects faults of a campaign or of `wavetank test --faults`: `inject({{"refuse Produce #1"}})`. Their
+  // occurrences count from the first client on, or from now if one has come. A server that they crash is back
+  // after a second, and one that they pause after 70 s. Throws Error for a fault that only a campaign can
+  // have.
+  void inject(const std::vector<sim::Fault>& faults);
+  // Returns the faults of inject() that have not fired, since the last reset().
+  std::vector<sim::Fault> unreached_faults() const;
+  // It also ends the faults of inject().
   void remove_rules();
   // Breaks one connection of a client; ids are those of refusals() and of the control API.
   void reset_connection(std::uint64_t connection);
@@ -434,6 +447,19 @@ WAVETANK_API void forget_destroyed_clusters();
 // These repeat a recording without sockets.
 [[nodiscard]] WAVETANK_API Replay replay_file(const std::string& path);
 [[nodiscard]] WAVETANK_API Replay replay_bytes(std::string_view recording);
+
+// What a recorded run gave to the code under test, so that the present code can get the same.
+struct RecordedRun {
+  Options options{};  // It has the seed, the brokers, the kind of log, and the topics that the test has made.
+  std::map<std::string, std::vector<TopicRecord>> input{};  // It came from write() and load().
+  std::map<std::string, std::vector<TopicRecord>>
+      produced{};  // Clients have committed these, as input or output.
+  // Those of a campaign, of `wavetank test --faults` and of inject(), or else the test's own rules.
+  std::vector<sim::Fault> faults{};
+  std::vector<std::string> left_out{};  // The test's rules and commands that no Fault can express.
+};
+// Throws Error if the file cannot be read or replayed, or if it lacks a part of the run.
+[[nodiscard]] WAVETANK_API RecordedRun read_recording(const std::string& path);
 
 }  // namespace v1
 }  // namespace wavetank

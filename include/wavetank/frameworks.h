@@ -52,6 +52,10 @@ WAVETANK_API std::optional<Assertion> take_uncounted_assertion();
 // Under `wavetank test`, what follows does not depend on the tests before it.
 WAVETANK_API void begin_test_case(const std::string& name);
 
+// For the CMake target wavetank::scheduler: replaces this process with `wavetank test -- ARGUMENTS`, unless
+// it is below that command or only lists its tests.
+WAVETANK_API void restart_below_scheduler(char** arguments);
+
 // Keeps the recordings of the running clusters, and of those that the test and an exception have destroyed
 // last. Returns the lines to print.
 WAVETANK_API std::string failure_recordings(const std::string& test);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "wavetank/incidents.h"
+#include "wavetank/records.h"
 #include "wavetank/types.h"
 
 namespace wavetank {

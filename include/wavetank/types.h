@@ -185,64 +185,6 @@ struct Options {
   std::string interop{};
 };
 
-// A record for Cluster::write, or from Cluster::records. Keys and values are any bytes. With ==, records are
-// equal if their keys, values and headers are, wherever and whenever they were stored.
-struct TopicRecord {
-  struct Header {
-    std::string name{};                  // It is UTF-8.
-    std::optional<std::string> value{};  // It is any bytes.
-    friend bool operator==(const Header& one, const Header& other) {
-      return one.name == other.name && one.value == other.value;
-    }
-    friend bool operator!=(const Header& one, const Header& other) { return !(one == other); }
-  };
-  struct Schema {
-    std::string registry{};  // It is "kafka" or "pulsar".
-    std::string type{};      // An example is "AVRO".
-    std::int64_t version = 0;
-    int id = -1;  // Only Kafka's registry has ids and subjects.
-    std::string subject{};
-    std::string message{};  // It is the full name of a decoded Protobuf message of Kafka's registry.
-  };
-  // It chooses a schema of Kafka's registry for Cluster::write.
-  struct Encoding {
-    std::string subject{};  // An empty one stands for TOPIC-value or TOPIC-key.
-    int version = -1;       // -1 stands for the latest one.
-    std::string message{};  // It names a Protobuf message; an empty name stands for the first one.
-  };
-
-  std::optional<std::string> value{};  // Without one, the record is a tombstone.
-  std::optional<std::string> key{};
-  // Reading gives the last header of each name. A value that is not UTF-8 is read as base64, under a name
-  // that ends in "_base64".
-  std::map<std::string, std::optional<std::string>> headers{};
-  int partition = -1;              // When writing, -1 lets the key choose as in Kafka's Java producer.
-  std::int64_t timestamp_ms = -1;  // When writing, -1 stands for the cluster's time.
-  std::int64_t offset = -1;        // Writing ignores it.
-  // These are all headers in their order, with repeated names and any bytes. Writing takes this list, and
-  // then what the program has set or changed in `headers`.
-  std::vector<Header> header_list{};
-  // These are the schemas that the value and the key name, if a registry has them. Writing ignores them.
-  std::optional<Schema> schema{};
-  std::optional<Schema> key_schema{};
-  // Cluster::records keeps a copy of `headers` here, from which Cluster::write sees what has been changed.
-  std::map<std::string, std::optional<std::string>> headers_as_read{};
-  // Reading gives the value and key as JSON text if their schemas decode them (docs/simulated/schemas.md).
-  std::optional<std::string> value_json{};
-  std::optional<std::string> key_json{};
-  // With an encoding, writing encodes the JSON text instead of taking the bytes. A record that was read keeps
-  // its bytes without one, and any other record with JSON text gets the default.
-  std::optional<Encoding> encoding{};
-  std::optional<Encoding> key_encoding{};
-  // These say why a value or a key that should have a schema was not decoded. Writing ignores them.
-  std::string value_error{};
-  std::string key_error{};
-};
-WAVETANK_API bool operator==(const TopicRecord& one, const TopicRecord& other);
-inline bool operator!=(const TopicRecord& one, const TopicRecord& other) {
-  return !(one == other);
-}
-
 // A partition as its leader has it; offsets are -1 while nobody leads.
 struct Partition {
   std::string topic{};
@@ -274,7 +216,7 @@ struct Group {
   struct Offset {
     std::string topic{};
     int partition = 0;
-    std::int64_t offset = -1;  // -1: a member reads the partition, and nothing is committed
+    std::int64_t offset = -1;  // -1: the group reads the partition, and nothing is committed
     std::string metadata{};
     std::int64_t lag = -1;  // records behind it; -1: nobody leads the partition
   };

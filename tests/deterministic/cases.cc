@@ -90,7 +90,7 @@ TEST_CASE("campaigns", "[features]") {
   CHECK(campaign.run_with([](sim::Run& run) { run.cluster().create_topic("orders"); }, {}).ok());
   const sim::Result refused =
       campaign.run_with([](sim::Run& run) { const sim::Process tool(run, "tool", {"true"}); }, {});
-  CHECK(refused.report().find("cannot run below 'wavetank test'") != std::string::npos);
+  CHECK(refused.report().find("cannot run below the scheduler") != std::string::npos);
 }
 
 TEST_CASE("stuck") {

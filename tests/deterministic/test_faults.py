@@ -162,7 +162,8 @@ class Frameworks(Search):
         self.assertEqual(verdicts, {"asserts": "test-fails", "throws": "surfaced", "crashes": "test-fails",
                                     "hangs": "stuck", "retries": "passed"}, self.said)
         for pattern in (r"asserts fails at \S+:\d+: [^|]*?no\s+metadata", "crashes crashes", r"broken fails",
-                        "5 of 7 tests searched", "sent no request.*quiet", f"Rule: +{re.escape(rule)}", "3 findings"):
+                        "5 of 7 tests searched", "sent no request.*quiet", f"(Rule|Inject): +{re.escape(rule)}",
+                        "3 findings"):
             self.assertRegex(self.said, pattern)
         self.assertIn("1 fault: 0 passed", self.outside(*self.repeat_line("asserts: "), code=1).stdout)
 
@@ -197,13 +198,13 @@ class Frameworks(Search):
     def test_google_test_below_ctest(self):
         self.write(endings.GOOGLE_TEST)
         self.outside("c++", "-s", "shop.cc", "-o", "shop", "-lgtest_main", "-lgtest")
-        self.check_endings("ctest", rule="tank.on(")
+        self.check_endings("ctest", rule='tank.inject({{"lose response to Metadata #1"}});')
 
     def test_catch2(self):
         self.write(endings.CATCH2)
         self.outside("sh", "-c",
                      "c++ shop.cc -o shop $(pkg-config --cflags --libs catch2-with-main || echo -lCatch2WithMain)")
-        self.check_endings("./shop", "-r", "compact", "[till],[shop]", rule="tank.on(")
+        self.check_endings("./shop", "-r", "compact", "[till],[shop]", rule='tank.inject({{"lose resp')
 
     def test_pass_names_subtests_that_have_not_run(self):
         self.write(endings.SUBTESTS)

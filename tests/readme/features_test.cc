@@ -133,8 +133,8 @@ TEST_CASE("An advance ends a share group's lock") {
 TEST_CASE("A record keeps repeated headers") {
   wavetank::Cluster tank(with_orders());
   // sample: record
-  wavetank::TopicRecord order{"value", "key"};
-  order.header_list = {{"via", "shop"}, {"via", "gateway"}};
+  wavetank::TopicRecord order{.value = "tea", .key = "alice"};
+  order.headers = {{"via", "shop"}, {"via", "gateway"}};
   tank.write("orders", {order});
   CHECK(tank.records("orders").at(0).headers.at("via") == "gateway");
   // end of sample
@@ -147,9 +147,9 @@ TEST_CASE("The cleaner keeps the last value of a key") {
   wavetank::Cluster tank;
   // sample: compaction
   tank.create_topic("users", {1, 3, {{"cleanup.policy", "compact"}, {"segment.ms", "1000"}}});
-  tank.write("users", {{"old", "alice"}, {"new", "alice"}});
+  tank.write("users", {{.value = "old", .key = "alice"}, {.value = "new", .key = "alice"}});
   tank.advance(2s);
-  tank.write("users", {{"other", "bob"}});  // This record starts a new segment.
+  tank.write("users", {{.value = "x", .key = "bob"}});  // This record starts a new segment.
   tank.advance(16s);
   CHECK(tank.records("users").size() == 2);
   // end of sample

@@ -167,7 +167,7 @@ Judgement judge_abort(const Baseline* baseline, const Observation& run, const Fa
   }
   // A stall leaves work undone, which an assertion or the wait for quiet then notices.
   if ((abort.kind == Abort::Kind::never_idle || abort.kind == Abort::Kind::assertion) &&
-      run.history.violation.empty())
+      run.history.violation.empty() && describe_committed_loss(run.history).empty())
     verdict.known_defect = baseline != nullptr ? seen.known_defect : known_stall(run.history, faults).defect;
   if (!verdict.known_defect.empty()) verdict.kind = VerdictKind::not_judged;
   return {.verdict = std::move(verdict)};

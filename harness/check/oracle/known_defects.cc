@@ -1,5 +1,7 @@
 #include "harness/check/oracle/known_defects.h"
 
+#include <absl/strings/match.h>
+
 #include <algorithm>
 #include <set>
 #include <span>
@@ -133,7 +135,33 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
     return diagnosis::client_defect::kCommitHangs;
   if (!hit.transactional_id.empty() && faults.fails_broker && stall.is_sending_offsets())
     return diagnosis::client_defect::kSendOffsetsHangs;
+  // The call looks the group's coordinator up after its AddOffsetsToTxn.
+  const auto awaits_coordinator = [&](const ClientRequest& one) {
+    return one.api == "AddOffsetsToTxn" && one.pid == hit.pid && one.client_id == hit.client_id &&
+           Stall(history, one).is_sending_offsets();
+  };
+  if (hit.api == "FindCoordinator" && faults.lasts &&
+      std::ranges::any_of(history.requests, awaits_coordinator))
+    return diagnosis::client_defect::kSendOffsetsHangs;
   return "";
+}
+
+// The OffsetFetch of an assignment follows the join, and its stalled consumer stays in the group. That of
+// committed() gives its error to the program.
+bool is_of_idle_member(const ClientRequest& fetch, const History& history) {
+  bool has_joined = false;
+  for (const ClientRequest& one : history.requests) {
+    if (one.group != fetch.group || one.client_id != fetch.client_id) continue;
+    const bool is_heartbeat = one.api == "Heartbeat" || one.api == "ConsumerGroupHeartbeat";
+    if (&one < &fetch) has_joined = has_joined || is_heartbeat || one.api == "SyncGroup";
+    if (&one > &fetch && one.api == "LeaveGroup") return false;
+    if (is_heartbeat && one.time_ns > fetch.time_ns + 5 * kSecond_ns) return has_joined;
+  }
+  return false;
+}
+
+std::string with_remedy(const char* defect) {
+  return std::string("A known defect: ") + defect + ". " + diagnosis::client_defect::remedy_of(defect);
 }
 
 // A test may start one consumer after another with the same names, so the next join ends the evidence.
@@ -156,6 +184,7 @@ bool hides_error_of_low_watermark(const ClientRequest& hit, std::span<const Clie
 }  // namespace
 
 std::string known_defect_in_test(const History& history, const FaultFacts& faults, bool hangs) {
+  if (!describe_committed_loss(history).empty()) return "";
   for (auto hit = history.requests.begin(); hit != history.requests.end(); ++hit) {
     if (!hit->hit || !is_of_librdkafka(*hit, history)) continue;
     const std::span later(hit + 1, history.requests.end());
@@ -172,6 +201,62 @@ std::string known_defect_in_test(const History& history, const FaultFacts& fault
   if (faults.gives_retriable_error && std::ranges::any_of(history.hit_records, is_lost))
     return diagnosis::client_defect::kLosesFirstBatch;
   return known_failed_start(history, faults, true).defect;
+}
+
+// A fault inside the cluster marks no request, so the errors and the requests that are missing decide.
+std::string known_stall_in_function(const History& history, const FaultFacts& faults,
+                                    const std::vector<TimeNs>& blocked_since_ns) {
+  const auto is_awaited = [&blocked_since_ns](const ClientRequest& request) {
+    return std::ranges::any_of(blocked_since_ns,
+                               [&request](TimeNs since_ns) { return since_ns <= request.time_ns; });
+  };
+  for (const ClientRequest& request : history.requests) {
+    if (faults.count == 0 || !is_of_librdkafka(request, history)) continue;
+    const bool has_failed = !request.error.empty() || (request.hit && faults.gives_retriable_error);
+    if (request.api == "OffsetFetch" && has_failed && is_of_idle_member(request, history) &&
+        Stall(history, request).never_fetches())
+      return diagnosis::client_defect::kNeverFetches;
+    // The call that hangs may be the next one, which makes no request.
+    const bool has_lost_coordinator = request.error.empty() ? request.hit || !request.handled
+                                                            : absl::StrContains(request.error, "COORDINATOR");
+    if (request.api == "OffsetCommit" && has_lost_coordinator && !blocked_since_ns.empty() &&
+        !Stall(history, request).commits_later())
+      return diagnosis::client_defect::kCommitHangs;
+    if (request.api == "AddOffsetsToTxn" && is_awaited(request) &&
+        Stall(history, request).is_sending_offsets())
+      return diagnosis::client_defect::kSendOffsetsHangs;
+  }
+  return known_failed_start(history, faults, true).defect;
+}
+
+std::string describe_committed_loss(const History& history) {
+  for (const WrittenRecord& record : history.mistaken_retries) {
+    if (record.state == traffic::WriteState::committed &&
+        is_of_librdkafka(history.requests[*record.request], history))
+      return record.at.topic + " lacks " + quote(record) + ", although its transaction has committed. " +
+             with_remedy(diagnosis::client_defect::kLosesAfterAbort);
+  }
+  return "";
+}
+
+std::string describe_known_loss(const History& history, const FaultFacts& faults) {
+  if (std::string loss = describe_committed_loss(history); !loss.empty() || !faults.gives_retriable_error)
+    return loss;
+  const auto is_lost = [&](const WrittenRecord& hit) {
+    const auto is_same = [&hit](const WrittenRecord& one) {
+      return one.at.topic == hit.at.topic && one.key == hit.key && one.value == hit.value;
+    };
+    return was_overtaken(hit, history, faults.error_delay_ns) &&
+           std::ranges::none_of(history.records, is_same);
+  };
+  if (std::ranges::any_of(history.hit_records, is_lost))
+    return with_remedy(diagnosis::client_defect::kLosesFirstBatch);
+  for (auto hit = history.requests.begin(); hit != history.requests.end(); ++hit) {
+    if (hit->hit && hit->api == "ListOffsets" && is_of_librdkafka(*hit, history) &&
+        hides_error_of_low_watermark(*hit, std::span(hit + 1, history.requests.end()), faults.error_delay_ns))
+      return with_remedy(diagnosis::client_defect::kWrongLowWatermark);
+  }
+  return "";
 }
 
 void excuse_known_loss(Account& account) {

@@ -180,6 +180,8 @@ struct History {
   std::vector<WrittenRecord> loaded;   // No client has written these, and their topics were read.
   // The records of the writes that a fault hit or a broker rejected. Their offsets mean nothing.
   std::vector<WrittenRecord> hit_records;
+  // A broker has acknowledged these as the retry of an aborted batch with other records, and not stored them.
+  std::vector<WrittenRecord> mistaken_retries;
   std::vector<Delivery> deliveries;
   std::vector<OffsetCommit> commits;
   std::vector<FetchAtEnd> fetches_at_end;

@@ -91,6 +91,7 @@ void KafkaTap::take_sends(const schema::AnyMessage& body, Pending& pending) {
     note_topic(request, topic);
     std::int64_t index = 0;
     for (const messaging::Batch& batch : send.batches()) {
+      pending.sequences.try_emplace(send.place, batch.header.base_sequence);
       batch.for_each_record([&](std::int64_t, const formats::RecordView& view) {
         WrittenRecord& record =
             pending.records.emplace_back(written_record(messaging::record_of(send.place, index++, view)));
@@ -252,7 +253,10 @@ void KafkaTap::add_records(const Pending& pending, const Place& place, std::int6
     const RecordPosition at{topic, partition, base + sent.at.offset};
     if (pending.unacknowledged) {
       unacknowledged_[topic].push_back(history_.records.size());
-    } else if (!written_.insert(at).second) {
+    } else if (const auto [first, is_new] = written_.try_emplace(
+                   at, Written{history_.records.size(), pending.producer, pending.sequences.at(place)});
+               !is_new) {
+      compare_with_retry(first->second, pending, sent);
       continue;
     }
     log_ends_[place] = at.offset + 1;
@@ -261,6 +265,16 @@ void KafkaTap::add_records(const Pending& pending, const Place& place, std::int6
     record.at = at;
     record.state = sent.transactional ? WriteState::open : WriteState::committed;
   }
+}
+
+void KafkaTap::compare_with_retry(const Written& first, const Pending& pending, const WrittenRecord& sent) {
+  const WrittenRecord& stored = history_.records[first.record];
+  if (stored.state != WriteState::aborted || first.producer != pending.producer ||
+      first.sequence != pending.sequences.at({sent.at.topic, sent.at.partition}) ||
+      (stored.timestamp_ms == sent.timestamp_ms && stored.key == sent.key && stored.value == sent.value))
+    return;
+  transaction_of(pending).mistaken_retries.push_back(history_.mistaken_retries.size());
+  history_.mistaken_retries.emplace_back(sent).state = WriteState::open;
 }
 
 void KafkaTap::add_commit(const Pending& pending, const Place& place, std::int64_t offset) {
@@ -368,6 +382,8 @@ void KafkaTap::end_transaction(Producer producer, WriteState state) {
   for (const std::size_t record : ended.mapped().records) {
     if (history_.records[record].state != WriteState::lost) history_.records[record].state = state;
   }
+  for (const std::size_t record : ended.mapped().mistaken_retries)
+    history_.mistaken_retries[record].state = state;
   for (const std::size_t commit : ended.mapped().commits) history_.commits[commit].state = state;
 }
 

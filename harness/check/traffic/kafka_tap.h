@@ -47,13 +47,20 @@ class KafkaTap final : public Observer {
     std::set<Place> wanted_ends;  // of a ListOffsets
     std::string member_id;
     Producer producer = {-1, -1};
-    std::optional<WriteState> end;  // what an EndTxn asks for
-    bool unacknowledged = false;    // It is a Produce with acks=0.
+    std::map<Place, std::int32_t> sequences;  // of the first batch
+    std::optional<WriteState> end;            // what an EndTxn asks for
+    bool unacknowledged = false;              // It is a Produce with acks=0.
   };
   struct OpenTransaction {
     std::string id;
     std::vector<std::size_t> records;
     std::vector<std::size_t> commits;
+    std::vector<std::size_t> mistaken_retries;
+  };
+  struct Written {
+    std::size_t record = 0;
+    Producer producer;
+    std::int32_t sequence = 0;
   };
   struct Assignment {
     std::set<Place> current;
@@ -68,6 +75,7 @@ class KafkaTap final : public Observer {
   void take_share_commit(const messaging::ShareCommit& commit, Pending& pending);
   void note_replication(const std::string& topic);
   void add_records(const Pending& pending, const Place& place, std::int64_t base);
+  void compare_with_retry(const Written& first, const Pending& pending, const WrittenRecord& sent);
   void add_commit(const Pending& pending, const Place& place, std::int64_t offset);
   void finish_shares(const std::string& group, const Place& place,
                      const std::vector<kafka::Acknowledgement>& ranges);
@@ -81,7 +89,7 @@ class KafkaTap final : public Observer {
   cluster::commands::RecordCodecs codecs_{cluster_};
   std::size_t last_handled_ = 0;
   std::map<std::uint64_t, Pending> pending_;  // by connection
-  std::set<RecordPosition> written_;
+  std::map<RecordPosition, Written> written_;
   std::map<std::string, std::vector<std::size_t>> unacknowledged_;  // the records with acks=0, by topic
   std::map<Place, std::int64_t> log_ends_;
   std::map<std::uint64_t, messaging::FetchPositions> positions_;     // by connection

@@ -131,7 +131,7 @@ void add_test_fault_options(CLI::App& app, TestArguments& out) {
   CLI::Option* const faults = app.add_flag("--faults", out.has_faults,
                                            "Run each test alone and isolated under each fault of its "
                                            "requests, and then under drawn lists of faults")
-                                  ->excludes("--seeds", "--max-delay", "--debugger");
+                                  ->excludes("--seeds", "--max-delay");
   for (CLI::Option* const option :
        {app.add_option("--only", out.search.only,
                        "Try only the fault or the test of this name. It can be repeated")
@@ -189,9 +189,10 @@ void add_test_options(CLI::App& app, TestArguments& out) {
          "Start the clock at this date, such as 2026-05-01T12:00:00Z, instead of the next noon in UTC")
       ->option_text("DATE")
       ->check([](const std::string& text) { return std::string(message_of(parse_date(text).status())); });
-  app.add_option("--debugger", run.debugger,
-                 "Attach gdb at the start. Any other command, such as 'py-spy dump', runs with --pid when "
-                 "the test fails or is stuck")
+  app.add_option(
+         "--debugger", run.debugger,
+         "Attach gdb at the start. Any other command, such as 'py-spy dump', runs with --pid when "
+         "the test fails or is stuck. With --faults, it gets the run of --only, or of the first finding")
       ->option_text("COMMAND")
       ->excludes(seeds);
   add_whole_number(app, "--spin-limit", run.spin_limit_s, 1, 86'400,
@@ -231,6 +232,7 @@ int run_fault_search(TestArguments& arguments) {
   summary.shard = settings.shard;
   summary.shards = settings.shards;
   run.is_isolated = true;
+  settings.debugger = std::exchange(run.debugger, "");
   const std::optional<search::SearchError> error = launch::search_faults(run, settings, summary);
   if (error && !error->message.empty()) {
     launch::tell_user(error->message);

@@ -70,7 +70,8 @@ Status configure_runner(const CoreOptions& options, const SimulatedCluster& simu
   runner.resumes = options.resumed.has_value();
   if (options.resumed) runner.recorded_addresses = options.resumed->listeners;
   if (options.resumed) runner.output_window_bytes = options.resumed->output_window_bytes;
-  runner.listen = options.clock != ClockMode::virtual_time;
+  runner.may_flow = options.may_flow;
+  runner.listen = options.clock != ClockMode::virtual_time || options.may_flow;
   runner.options_json = cluster::to_json(simulated.cluster().options());
   runner.secrets = std::make_shared<secrets::Filter>(options.cluster, simulated.cluster().options());
   if (cluster::parse_object(runner.options_json).ok()) return ok_status();

@@ -24,6 +24,7 @@ struct RecordingOptions {
 struct CoreOptions {
   cluster::ClusterOptions cluster;
   ClockMode clock = ClockMode::flow;
+  bool may_flow = false;  // See RunnerOptions.
   double rate = 1.0;
   std::optional<TimeNs> date_ns;  // The clock begins here, whatever its mode is.
   // Whether links between nodes take time, as in a data centre.

@@ -23,7 +23,7 @@ Runner::Runner(Simulated& simulated, RunnerOptions options, Host& host, WallCloc
 // --- start and end ---
 
 Status Runner::start() {
-  if (options_.listen && options_.clock == ClockMode::virtual_time) {
+  if (options_.listen && options_.clock == ClockMode::virtual_time && !options_.may_flow) {
     return make_status(
         StatusCode::kInvalidArgument,
         "a virtual clock jumps to the next event, so that an outside client could never answer "
@@ -40,7 +40,7 @@ Status Runner::start() {
   if (recorder_ != nullptr) {
     JournalHead head;
     head.options_json = options_.options_json;
-    head.clock = options_.clock;
+    head.clock = options_.may_flow ? ClockMode::flow : options_.clock;
     head.output_window_bytes = options_.output_window_bytes;
     head.listeners = told;
     recorder_->start(kernel_, std::move(head));
@@ -58,6 +58,11 @@ void Runner::resume(absl::FunctionRef<void()> replay) {
   pacer_.jumped(start_ns - pacer_.target(start_ns));
   pacer_.jumped(kernel_.now() - start_ns);
   awaits_resume_ = false;
+}
+
+void Runner::set_clock(ClockMode mode) {
+  options_.clock = mode;
+  pacer_.restart(mode, kernel_.now());
 }
 
 void Runner::finish() {
@@ -97,6 +102,7 @@ void Runner::work() {
   if (is_frozen) release_parks(parks_.expired(kernel_, wall_.monotonic_ns()));
   host_.read_connections();
   if (is_frozen) release_queued_parks();
+  take_steps();
   if (kernel_.finding()) close_ports();  // before any client can see the end of the run
   host_.write_connections();
 }
@@ -128,9 +134,11 @@ void Runner::end_turn() {
 DurationNs Runner::prepare_sleep(DurationNs at_most_wall_ns) {
   if (at_most_wall_ns == 0 || advancing_ || !calls_.empty() || !advances_.empty() || !after_turn_.empty())
     return 0;
+  const TimeNs step_ns = next_step_ns();
+  if (step_ns <= kernel_.now()) return 0;
   DurationNs wait_ns = at_most_wall_ns;
   if (options_.clock == ClockMode::flow) {
-    const TimeNs due_ns = std::min(over_ ? kNever_ns : kernel_.next_due(), earliest_deadline());
+    const TimeNs due_ns = std::min({over_ ? kNever_ns : kernel_.next_due(), earliest_deadline(), step_ns});
     wait_ns = std::min(wait_ns, pacer_.wall_until(due_ns));
   } else if (options_.clock == ClockMode::frozen) {
     const TimeNs due_ns = std::min(over_ ? kNever_ns : parks_.next_wall_ns(), earliest_deadline());
@@ -212,10 +220,18 @@ bool Runner::is_kafka(std::size_t listener) const {
          boundary_.listeners()[listener].name.starts_with("kafka:");
 }
 
+void Runner::before_first_client(std::function<void()> prepare) {
+  has_had_client_ ? prepare() : before_first_client_.push_back(std::move(prepare));
+}
+
+void Runner::expect_client() {
+  has_had_client_ = true;
+  for (const std::function<void()>& prepare : std::exchange(before_first_client_, {})) prepare();
+}
+
 bool Runner::accept(std::size_t listener, const std::string& peer_host,
                     absl::FunctionRef<void(ConnectionId)> adopt) {
-  if (const auto prepare = std::exchange(before_first_client_, nullptr))
-    prepare([this](const std::string& request) { return record_and_execute(request); });
+  expect_client();
   // A broker limits connections by address as it accepts them. The id 0 stands for the next connection.
   if (!peer_host.empty() && is_kafka(listener)) {
     const std::string call = boundary_.simulated().introduction(0, "", peer_host);

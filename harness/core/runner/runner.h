@@ -28,8 +28,9 @@ namespace wt::harness {
 
 struct RunnerOptions {
   ClockMode clock = ClockMode::flow;
-  double rate = 1.0;   // The speed of a flowing clock, relative to the wall clock.
-  bool listen = true;  // Whether the host opens ports.
+  double rate = 1.0;      // The speed of a flowing clock, relative to the wall clock.
+  bool listen = true;     // Whether the host opens ports.
+  bool may_flow = false;  // A virtual clock may have ports, because set_clock() precedes their first client.
   // A connection is blocked once it has been given this much output, until Runner::unblock().
   std::uint64_t output_window_bytes = kDefaultOutputWindow_bytes;
   // The longest wall time for which a request stays parked while the clock is frozen.
@@ -60,6 +61,15 @@ class Guest : public OutputReceiver {
   virtual TimeNs next_due() const = 0;
 };
 
+// Takes steps by itself, through Runner::execute_now(), so that a recording repeats them.
+class Stepper {
+ public:
+  virtual ~Stepper() = default;
+  virtual TimeNs next_step_ns() const = 0;
+  // It is called between two inputs once that time has come, or after the advance that has passed it.
+  virtual void step() = 0;
+};
+
 class Runner final : private OutputReceiver {
  public:
   // All references must outlive the runner. Without a recorder, nothing is recorded.
@@ -88,6 +98,8 @@ class Runner final : private OutputReceiver {
   DurationNs prepare_sleep(DurationNs at_most_wall_ns);
   // `store` is called before any response leaves. Its error ends the run, and that response never leaves.
   void store_before_responses(std::function<Status()> store) { store_ = std::move(store); }
+  // Changes between a virtual and a flowing clock, between two turns.
+  void set_clock(ClockMode mode);
   // Ends the run: fails the calls that are still waiting and completes the recording.
   void finish();
 
@@ -116,11 +128,13 @@ class Runner final : private OutputReceiver {
   void set_command_check(std::function<Status(const std::string& request)> check) {
     command_check_ = std::move(check);
   }
-  // `prepare` is called once, before the first connection. Its `execute` takes effect at once.
-  using Execute = std::function<std::string(const std::string& request)>;
-  void before_first_client(std::function<void(const Execute& execute)> prepare) {
-    before_first_client_ = std::move(prepare);
-  }
+  // The same at once. Call it only between turns, or from a call, a callback, a step or `prepare`.
+  std::string execute_now(const std::string& request);
+  // `prepare` is called once: before the first connection or expect_client(), or at once after those.
+  void before_first_client(std::function<void()> prepare);
+  void expect_client();
+  void add_stepper(Stepper& stepper) { steppers_.push_back(&stepper); }
+  void remove_stepper(Stepper& stepper) { std::erase(steppers_, &stepper); }
   // Advances run one after the other. Timers for a client's silence stand still unless `silence_counts`. The
   // status is Aborted after end_advance(), and Cancelled if the run finishes on the way. A shared wall
   // clock moves by as much at the end.
@@ -183,16 +197,20 @@ class Runner final : private OutputReceiver {
   void complete_advance(const Status& status);
   TimeNs watch_time() const;
   TimeNs earliest_deadline() const;
+  TimeNs next_step_ns() const;
+  void take_steps();
   void run_for_watchers();
   void check_watchers();
 
-  const RunnerOptions options_;
+  RunnerOptions options_;
   Host& host_;
   mutable OwnWallClock wall_;  // Reading a WallClock is not const.
   Recorder* recorder_;
   Guest* guest_ = nullptr;
   std::function<Status(const std::string&)> command_check_;
-  std::function<void(const Execute&)> before_first_client_;
+  std::vector<std::function<void()>> before_first_client_;
+  bool has_had_client_ = false;
+  std::vector<Stepper*> steppers_;
   std::function<Status()> store_;
   Status stored_;
   std::vector<ConnectionInput> filtered_;

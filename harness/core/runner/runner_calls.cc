@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/core/runner/runner.h"
+#include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
 namespace {
@@ -63,6 +64,27 @@ void Runner::execute(std::string request, Callback<StatusOr<std::string>> done) 
   });
 }
 
+std::string Runner::execute_now(const std::string& request) {
+  if (over_ || kernel_.finding()) return cluster::error_answer("stopped", "the run is over");
+  return record_and_execute(request);
+}
+
+// --- steps ---
+
+TimeNs Runner::next_step_ns() const {
+  TimeNs next_ns = kNever_ns;
+  if (over_ || kernel_.finding()) return next_ns;
+  for (const Stepper* const stepper : steppers_) next_ns = std::min(next_ns, stepper->next_step_ns());
+  return next_ns;
+}
+
+void Runner::take_steps() {
+  if (next_step_ns() > kernel_.now()) return;
+  for (Stepper* const stepper : std::vector(steppers_)) {
+    if (stepper->next_step_ns() <= kernel_.now()) stepper->step();
+  }
+}
+
 // --- advances ---
 
 void Runner::advance(DurationNs by_ns, bool silence_counts, Callback<Status> done) {
@@ -103,8 +125,9 @@ void Runner::continue_advance() {
 }
 
 void Runner::complete_advance(const Status& status) {
-  // A cluster without ports has no clients whose clock could follow it.
-  if (options_.listen) wall_.move(kernel_.now() - advance_start_ns_);
+  // Under a virtual clock, no client has a clock that could follow it.
+  if (options_.listen && options_.clock != ClockMode::virtual_time)
+    wall_.move(kernel_.now() - advance_start_ns_);
   after_turn_.emplace_back([done = std::exchange(advancing_, nullptr), status] { done(status); });
 }
 
@@ -151,12 +174,16 @@ void Runner::run_for_watchers() {
 }
 
 void Runner::run_until(const std::function<bool()>& done, TimeNs limit_ns) {
-  if (guest_ == nullptr) return (void)boundary_.run_until(done, limit_ns);
-  const std::function<bool()> needs_look = [&] { return guest_->has_input() || done(); };
+  if (guest_ == nullptr && steppers_.empty()) return (void)boundary_.run_until(done, limit_ns);
+  const std::function<bool()> needs_look = [&] {
+    return (guest_ != nullptr && guest_->has_input()) || next_step_ns() <= kernel_.now() || done();
+  };
   for (;;) {
-    guest_->run();
+    take_steps();
+    if (guest_ != nullptr) guest_->run();
     if (done() || kernel_.now() >= limit_ns || kernel_.finding() || boundary_.interrupted()) return;
-    (void)boundary_.run_until(needs_look, std::min(limit_ns, guest_->next_due()));
+    const TimeNs due_ns = std::min(next_step_ns(), guest_ == nullptr ? kNever_ns : guest_->next_due());
+    (void)boundary_.run_until(needs_look, std::min(limit_ns, due_ns));
   }
 }
 

@@ -42,6 +42,13 @@ TimeNs starting_epoch_ns(ClockMode mode, WallClock& wall) {
 Pacer::Pacer(ClockMode mode, double rate, WallClock& wall, TimeNs start_ns)
     : mode_(mode), rate_(rate), wall_(wall), base_ns_(start_ns), last_wall_ns_(wall.monotonic_ns()) {}
 
+void Pacer::restart(ClockMode mode, TimeNs start_ns) {
+  mode_ = mode;
+  base_ns_ = start_ns;
+  last_wall_ns_ = wall_.monotonic_ns();
+  followed_wall_ns_ = 0;
+}
+
 TimeNs Pacer::position() const {
   return saturating_add(base_ns_, static_cast<DurationNs>(static_cast<double>(followed_wall_ns_) * rate_));
 }

@@ -58,6 +58,7 @@ class Pacer {
  public:
   Pacer(ClockMode mode, double rate, WallClock& wall, TimeNs start_ns);
 
+  void restart(ClockMode mode, TimeNs start_ns);
   // Where time should be now; not before `now_ns`.
   TimeNs target(TimeNs now_ns);
   // Somebody has moved virtual time by hand: go on from there.

@@ -137,7 +137,7 @@ void Timeline::add_skipped_time(std::int64_t skipped_ms) {
 
 void Timeline::take_note(std::string_view note) {
   client_leaves_ = note == kClientLeavesNote;
-  if (client_leaves_) return;
+  if (client_leaves_ || note.starts_with(kFaultsNoteStart)) return;
   is_healing_ = note == kHealBeginsNote;
   if (is_healing_) events_.add(TimelineEvent::Kind::call, kTestActor, "heal the cluster");
 }

@@ -3,15 +3,15 @@
 
 #include <filesystem>
 #include <fstream>
-#include <map>
+#include <set>
 #include <utility>
 
 #include "harness/core/runner/wall_clock.h"
-#include "harness/core/simulation/rule_request.h"
 #include "harness/host/session/agent.h"
 #include "harness/host/system/clock_link.h"
 #include "harness/host/system/test_run.h"
-#include "harness/process/faults/fault.h"
+#include "harness/process/faults/names.h"
+#include "harness/search/fault_injector.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/test_folder.h"
 #include "sim/cluster/recovery.h"
@@ -60,12 +60,14 @@ class TestAgent final : public Agent {
     // A suite that fixes the ports has written the first one into its clients' settings.
     has_one_address_ = session.options().cluster.brokers == 1 || has_fixed_port(session.options());
     session.driver()
-        .call([this] {
+        .call([this, &session] {
           core_->set_command_hook(std::bind_front(&TestAgent::on_command, this));
           after_each_turn([this] { follow_faults(); });
-          core_->runner().before_first_client([this](const harness::Runner::Execute& at_once) {
+          injector_ = &session.add_part<FaultInjector>();
+          injector_->bound_downtime();
+          core_->runner().before_first_client([this] {
             has_clients_ = true;
-            arm(at_once);
+            arm();
           });
         })
         .IgnoreError();
@@ -79,9 +81,6 @@ class TestAgent final : public Agent {
   // A test may poll its records.
   void tell_moment(const char* moment) {
     if (std::exchange(last_moment_, moment) != moment || moment == kFaultMoment) note_moment(moment);
-  }
-  void execute(const json::object& command) {
-    core_->runner().execute(json::serialize(command), [](const StatusOr<std::string>&) {});
   }
   void after_each_turn(const std::function<void()>& look) {
     core_->runner().watch([look] { return look(), false; }, kNever_ns, [](const StatusOr<bool>&) {});
@@ -97,31 +96,24 @@ class TestAgent final : public Agent {
       std::ofstream(kTestFolder + "/requests", std::ios::app) << '.';
   }
 
-  void arm(const harness::Runner::Execute& at_once = nullptr) {
+  void arm() {
     if (window_.number != planned_window_ || !has_clients_) return;
     std::ignore = ::access(WT_TEST_BRANCH_PATH, F_OK);
-    faults_ = faults::faults_from_json(parse_or_null(read_file(kTestFolder + "/faults.json")));
-    for (std::size_t index = 0; index < faults_.size(); ++index) {
-      const std::string request = json::serialize(rule_request(faults::rule_of(faults_[index])).value());
-      const auto note_rule = [this, index](const StatusOr<std::string>& response) {
-        unfired_[rules_.emplace_back(number_at<RuleId>(parse_or_null(response.value_or("")), "rule"))] =
-            index;
-      };
-      at_once ? note_rule(at_once(request)) : core_->runner().execute(request, note_rule);
-    }
-  }
-
-  void disarm() {
-    for (const RuleId rule : std::exchange(rules_, {})) {
-      if (cluster().rules().state(rule)) execute({{"do", "remove_rule"}, {"rule", rule}});
-    }
+    std::vector<Fault> chosen =
+        faults::faults_from_json(parse_or_null(read_file(kTestFolder + "/faults.json")));
+    // The search puts the test and its part into each name.
+    for (Fault& fault : chosen) fault.stem = faults::any_client_fault(fault.kind, fault.site.api).stem;
+    first_armed_ = injector_->armed().size();
+    if (!chosen.empty()) core_->runner().execute_now(faults_note(chosen));
+    injector_->arm(chosen).IgnoreError();  // The run then says that its fault has not fired.
   }
 
   void on_command(const std::string& name, const SessionCore::RunCommand& run, Callback<std::string> done) {
     // Markers are 6 s late, and a crashed broker may have to wait for its old session to end.
     constexpr DurationNs kRecovery_ns = 20 * kSecond_ns;
     if (window_.follow(name)) {
-      disarm();
+      follow_faults();
+      injector_->disarm();
       if (name == "any_faults") arm();
       if (name == "reset" || name == "remove_rules") {
         return run([this, done](std::string response) {
@@ -130,59 +122,47 @@ class TestAgent final : public Agent {
         });
       }
     }
-    if (!has_fired_ || (name != "end_faults" && name != "read_records")) return run(std::move(done));
+    if (fired_.empty() || (name != "end_faults" && name != "read_records")) return run(std::move(done));
     tell_moment(name == "end_faults" ? kEndOfFaultsMoment : kRecordsMoment);
     const auto is_at_rest = [this] {
-      return restarts_.empty() && (!has_crashed_ || cluster::has_recovered(cluster())) &&
+      return !injector_->awaits_server() && (!has_crashed_ || cluster::has_recovered(cluster())) &&
              !has_pending_markers(cluster());
     };
     core_->runner().watch(is_at_rest, kRecovery_ns, [run, done](const StatusOr<bool>&) { run(done); });
   }
 
   void follow_faults() {
-    const TimeNs now_ns = cluster().kernel().now();
-    bool crashes = false;
-    std::erase_if(unfired_, [&](const auto& armed) {
-      const auto rule = cluster().rules().state(armed.first).value_or(FaultRules::RuleState());
+    for (std::size_t index = first_armed_; index < injector_->armed().size(); ++index) {
+      const FaultInjector::Armed& armed = injector_->armed()[index];
+      if (fired_.contains(index)) continue;
       // The cluster's own clock has whole milliseconds, in which a set-up can end and its test begin.
-      if (rule.passes > 0 && first_count_ns_ == kNever_ns) first_count_ns_ = system_wall_clock().unix_ns();
-      if (rule.hits == 0) return false;
-      note({{"fired", armed.second}, {"rule", armed.first}, {"first_count_ns", first_count_ns_}});
+      if (first_count_ns_ == kNever_ns &&
+          cluster().rules().state(armed.rule).value_or(FaultRules::RuleState()).passes > 0)
+        first_count_ns_ = system_wall_clock().unix_ns();
+      if (armed.hits == 0) continue;
+      fired_.insert(index);
+      note({{"fired", index - first_armed_}, {"rule", armed.rule}, {"first_count_ns", first_count_ns_}});
       tell_moment(kFaultMoment);
-      crashes = crashes || faults_[armed.second].kind == faults::Kind::crash_broker;
-      return has_fired_ = true;
-    });
-    has_crashed_ = has_crashed_ || crashes;
-    // The brokers that the test has stopped itself stay down.
-    for (const std::int32_t broker : cluster().broker_ids()) {
-      if (cluster().status(broker) != cluster::BrokerStatus::down) {
-        down_.erase(broker);
-        restarts_.erase(broker);
-      } else if (down_.insert(broker).second && crashes) {
-        restarts_[broker] = now_ns + kSecond_ns;
-        if (has_one_address_ && broker == cluster().broker_ids().front()) note({{"bootstrap_is_down", true}});
-      } else if (restarts_.contains(broker) && restarts_[broker] <= now_ns) {
-        restarts_[broker] = now_ns + kSecond_ns;
-        execute({{"do", "restart_broker"}, {"broker", broker}});
-      }
+      if (armed.fault.kind != Kind::crash_broker) continue;
+      has_crashed_ = true;
+      if (has_one_address_ && cluster().status(cluster().broker_ids().front()) == cluster::BrokerStatus::down)
+        note({{"bootstrap_is_down", true}});
     }
   }
 
   SessionCore* core_ = nullptr;
   std::string folder_;  // It is empty in a survey.
   std::int64_t requests_ = requests_in_test_run();
-  std::vector<faults::Fault> faults_;
   std::size_t planned_window_ = SIZE_MAX;
   bool has_clients_ = false;
   FaultWindow window_;
-  std::vector<RuleId> rules_;
-  std::map<RuleId, std::size_t> unfired_;  // The values are indexes of faults.
+  FaultInjector* injector_ = nullptr;
+  // These are indexes of its faults, which stay there when their window is over.
+  std::size_t first_armed_ = 0;
+  std::set<std::size_t> fired_;
   TimeNs first_count_ns_ = kNever_ns;
-  std::set<std::int32_t> down_;
-  std::map<std::int32_t, TimeNs> restarts_;
   const char* last_moment_ = nullptr;
   bool has_one_address_ = false;
-  bool has_fired_ = false;
   bool has_crashed_ = false;
 };
 

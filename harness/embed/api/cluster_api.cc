@@ -37,15 +37,13 @@ json::object on_broker(std::string_view name, int broker) {
   throw Error(ErrorCode::not_found, "There is no broker " + std::to_string(id) + ".");
 }
 
-constexpr const char* kNoSockets =
-    "a cluster in virtual time has no sockets. In a campaign, use simulated clients or a sim::Process.";
-
 std::string url_or_warning(detail::ClusterImpl& cluster, const std::string& method, std::string url) {
+  if (detail::RunHooks* const run = cluster.run) run->admit_real_clients();
   if (!url.empty()) return url;
-  cluster.has_given_empty_address = true;
-  const bool is_virtual = cluster.options().clock == Clock::virtual_time;
   cluster.warn(method, method + "() is empty, because " +
-                           (is_virtual ? kNoSockets : "the replicated log keeps Pulsar's ports closed."));
+                           (cluster.session().bootstrap().empty()
+                                ? "a cluster in virtual time has no sockets."
+                                : "the replicated log keeps Pulsar's ports closed."));
   return url;
 }
 
@@ -172,7 +170,7 @@ void Cluster::clear(const std::string& topic) {
 void Cluster::reset() {
   const auto impl = impl_;
   impl->tell(call("reset"));
-  impl->raised_timeouts.forget_ended_clients();
+  impl->note_reset();
 }
 
 void Cluster::any_faults() {
@@ -373,6 +371,7 @@ TimePoint Cluster::now() const {
 void Cluster::advance(Duration by, Silence silence) {
   const auto impl = impl_;
   impl->check_callable(true);
+  if (detail::RunHooks* const run = impl->run; run != nullptr && run->pass_time(by)) return;
   if (impl->display() != nullptr) impl->display()->announce_advance(by.count());
   if (wt::Status moved = impl->session().advance(by.count(), silence == Silence::counts); !moved.ok()) {
     detail::ClusterImpl::raise(moved);
@@ -385,11 +384,6 @@ bool Cluster::end_advance() {
   const wt::Status ended = impl->session().end_advance();
   if (!ended.ok() && ended.code() != wt::StatusCode::kNotFound) detail::ClusterImpl::raise(ended);
   return ended.ok();
-}
-
-bool Cluster::wait_until(const std::function<bool(const View&)>& predicate, Duration timeout) {
-  const auto impl = impl_;
-  return impl->wait_until(predicate, timeout, true);
 }
 
 std::string Cluster::waiting_report() const {
@@ -428,6 +422,7 @@ std::vector<std::string> Cluster::points() const {
 void Cluster::remove_rules() {
   const auto impl = impl_;
   impl->tell(call("remove_rules"));
+  impl->note_removed_rules();
 }
 
 void Cluster::reset_connection(std::uint64_t connection) {
@@ -454,7 +449,7 @@ std::string Cluster::execute(std::string_view request) {
   const auto impl = impl_;
   impl->check_callable(true);
   std::string response = impl->session().execute(std::string(request));
-  if (is_reset(request) && wt::cluster::is_result(response)) impl->raised_timeouts.forget_ended_clients();
+  if (is_reset(request) && wt::cluster::is_result(response)) impl->note_reset();
   return wt::harness::with_counterpart(request, std::move(response));
 }
 

@@ -61,13 +61,15 @@ std::map<std::string, std::string> Cluster::client_config(const std::string& gro
 std::map<std::string, std::string> Cluster::client_config(const std::string& group,
                                                           const std::string& user) const {
   const auto impl = impl_;
-  Settings settings{{"bootstrap.servers", kafka_bootstrap()},
-                    {"reconnect.backoff.ms", "10"},
-                    {"reconnect.backoff.max.ms", "50"},
-                    {"retry.backoff.ms", "20"},
-                    {"topic.metadata.refresh.interval.ms", "100"},
-                    {"log.connection.close", "false"},
-                    {"log_level", "2"}};
+  Settings settings{
+      {"bootstrap.servers", kafka_bootstrap()}, {"log.connection.close", "false"}, {"log_level", "2"}};
+  // In a campaign, a wait is free and each request is not.
+  const bool shortens_timers = !impl->is_campaign_run;
+  if (shortens_timers)
+    settings.insert({{"reconnect.backoff.ms", "10"},
+                     {"reconnect.backoff.max.ms", "50"},
+                     {"retry.backoff.ms", "20"},
+                     {"topic.metadata.refresh.interval.ms", "100"}});
   const wt::harness::SessionOptions& options = impl->session().options();
   const wt::cluster::SecurityProtocol protocol =
       wt::cluster::listeners_of(options.cluster.security).value().front().protocol;
@@ -82,9 +84,9 @@ std::map<std::string, std::string> Cluster::client_config(const std::string& gro
       settings["ssl.certificate.location"] = settings["ssl.key.location"] = tls_client_file();
   }
   if (group.empty()) return settings;
-  settings.insert({{"group.id", group},
-                   {"auto.offset.reset", "earliest"},
-                   {"fetch.wait.max.ms", "50"},
+  settings.insert({{"group.id", group}, {"auto.offset.reset", "earliest"}});
+  if (!shortens_timers) return settings;
+  settings.insert({{"fetch.wait.max.ms", "50"},
                    {"fetch.error.backoff.ms", "20"},
                    {"auto.commit.interval.ms", "50"},
                    {"heartbeat.interval.ms", "50"}});

@@ -11,6 +11,8 @@
 #include "harness/host/config/named_options.h"
 #include "harness/host/session/agent.h"
 #include "harness/host/system/data_files.h"
+#include "harness/host/system/test_run.h"
+#include "harness/search/fault_injector.h"
 #include "sim/broker/settings.h"
 #include "sim/clients/history.h"
 #include "sim/cluster/json_fields.h"
@@ -123,6 +125,7 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
   wt::harness::SessionOptions session_options = to_session_options(options);
   if (start) session_options.date_ns = start->time_since_epoch().count();
   if (start) history = std::make_shared<wt::clients::History>();
+  session_options.may_flow = start && wt::harness::run_link() != nullptr;
   session_options.history = history.get();
   agent_ = wt::harness::make_agent(session_options);
   wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =
@@ -174,6 +177,33 @@ void ClusterImpl::check_callable(bool looking) {
   if (const std::optional<Finding> found = finding(false)) {
     throw Error(ErrorCode::finding, "An invariant was violated: " + found->message);
   }
+}
+
+void ClusterImpl::on_own_thread(absl::FunctionRef<void()> work) {
+  if (const wt::Status done = session_->driver().call(work); !done.ok()) raise(done);
+}
+
+wt::harness::search::FaultInjector& ClusterImpl::injector() {
+  if (injector_ == nullptr) injector_ = &session_->add_part<wt::harness::search::FaultInjector>();
+  return *injector_;
+}
+
+void ClusterImpl::expect_client() {
+  check_callable(true);
+  on_own_thread([this] { session_->core().runner().expect_client(); });
+}
+
+void ClusterImpl::note_removed_rules() {
+  if (injector_ != nullptr) on_own_thread([this] { injector().disarm(); });
+}
+
+void ClusterImpl::note_reset() {
+  raised_timeouts.forget_ended_clients();
+  if (injector_ == nullptr || is_campaign_run) return note_removed_rules();
+  on_own_thread([this] {
+    awaited_faults.clear();
+    injector().clear();
+  });
 }
 
 json::object ClusterImpl::tell(const json::object& request) {

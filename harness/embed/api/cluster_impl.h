@@ -4,8 +4,10 @@
 
 #include <atomic>
 
+#include "absl/functional/function_ref.h"
 #include "harness/embed/api/raised_timeouts.h"
 #include "harness/host/session/session.h"
+#include "harness/process/faults/fault.h"
 #include "sim/cluster/descriptions.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/subscriptions.h"
@@ -20,6 +22,10 @@ namespace wt::harness::check {
 class Witness;
 }
 
+namespace wt::harness::search {
+class FaultInjector;
+}
+
 namespace wavetank {
 inline namespace v1 {
 namespace detail {
@@ -27,6 +33,18 @@ namespace detail {
 namespace json = wt::cluster::json;
 
 class Display;
+
+// What the cluster of a campaign's run tells that run, on the thread that has called it.
+class RunHooks {
+ public:
+  virtual ~RunHooks() = default;
+  // The function asks for an address. Throws Error if it cannot have one.
+  virtual void admit_real_clients() = 0;
+  // Returns false if the cluster is to advance its clock by itself.
+  virtual bool pass_time(Duration by) = 0;
+  virtual void begin_wait(Duration timeout) = 0;
+  virtual void end_wait(bool has_succeeded) = 0;
+};
 
 class ClusterImpl {
  public:
@@ -55,6 +73,15 @@ class ClusterImpl {
   // For what has no JSON: throws from inside a predicate, and after a finding unless `looking`.
   void check_callable(bool looking);
   void await_leaders(const std::string& topic);
+  // Throws if the cluster has stopped.
+  void on_own_thread(absl::FunctionRef<void()> work);
+  // The first call creates it. Use it and `awaited_faults` only on the cluster's thread.
+  wt::harness::search::FaultInjector& injector();
+  // A simulated client comes, which arms the faults of Cluster::inject as a real one does.
+  void expect_client();
+  // These two follow the commands of their names.
+  void note_removed_rules();
+  void note_reset();
   [[noreturn]] static void raise(const wt::Status& status);
 
   bool wait_until(const std::function<bool(const View&)>& predicate, Duration timeout, bool reports);
@@ -64,8 +91,9 @@ class ClusterImpl {
   void warn(const std::string& name, const std::string& message);
 
   std::atomic<bool> is_campaign_run = false;
-  std::atomic<bool> has_given_empty_address = false;
-  std::shared_ptr<wt::clients::History> history;  // Only the cluster of a run has one.
+  std::atomic<RunHooks*> run = nullptr;                    // while a campaign's function runs
+  std::vector<wt::harness::faults::Fault> awaited_faults;  // They are armed when the first client comes.
+  std::shared_ptr<wt::clients::History> history;           // Only the cluster of a run has one.
   std::shared_ptr<wt::harness::check::Witness>
       witness;  // It observes such a cluster from before its first load.
   std::atomic<bool> has_stopped_recording = false;
@@ -79,6 +107,7 @@ class ClusterImpl {
   std::unique_ptr<wt::harness::Agent> agent_;  // It outlives the session.
   std::unique_ptr<wt::harness::Session> session_;
   std::unique_ptr<Display> display_;
+  std::atomic<wt::harness::search::FaultInjector*> injector_ = nullptr;
   std::atomic<bool> finding_read_ = false;
 };
 
@@ -111,6 +140,12 @@ bool is_protocol_error(std::string_view code);
 // Returns the object of a response, or throws the error in it.
 json::object unwrap(const std::string& answer);
 
+json::array header_fields(const Headers& headers);
+// Takes a stored or a polled record. Only the latter names its own topic.
+TopicRecord to_record(const json::object& read, const std::string& topic);
+// `read_page` executes a command read_records.
+std::vector<TopicRecord> read_records(const std::string& topic, int partition, std::int64_t from,
+                                      absl::FunctionRef<json::object(const json::object&)> read_page);
 json::object topic_request(const std::string& name, const TopicSpec& spec);
 TimePoint to_time_point(wt::TimeNs time_ns);
 // Saturated, and not negative.

@@ -13,7 +13,9 @@
 namespace wavetank {
 inline namespace v1 {
 using wt::harness::json_access::bytes_at;
+using wt::harness::json_access::items;
 using wt::harness::json_access::member;
+using wt::harness::json_access::number_at;
 using wt::harness::json_access::optional_text;
 using wt::harness::json_access::text_at;
 
@@ -32,29 +34,6 @@ std::optional<TopicRecord::Schema> schema_of(const json::value* found) {
                              text_at(schema, "message")};
 }
 
-TopicRecord to_record(const json::object& stored) {
-  TopicRecord record;
-  record.value = bytes_at(stored, "value");
-  record.key = bytes_at(stored, "key");
-  if (const json::value* const headers = stored.if_contains("headers")) {
-    for (const auto& header : headers->as_object())
-      record.headers[std::string(wt::cluster::view(header.key()))] = optional_text(header.value());
-    record.headers_as_read = record.headers;
-    for (const json::value& header : stored.at("header_list").as_array())
-      record.header_list.push_back({text_at(header, "name"), bytes_at(header.as_object(), "value")});
-  }
-  record.schema = schema_of(stored.if_contains("schema"));
-  record.key_schema = schema_of(stored.if_contains("key_schema"));
-  record.value_json = optional_text(member(stored, "value_json"));
-  record.key_json = optional_text(member(stored, "key_json"));
-  record.value_error = text_at(stored, "value_error");
-  record.key_error = text_at(stored, "key_error");
-  record.partition = stored.at("partition").to_number<int>();
-  record.timestamp_ms = stored.at("timestamp_ms").to_number<std::int64_t>();
-  record.offset = stored.at("offset").to_number<std::int64_t>();
-  return record;
-}
-
 // Text stays text, so that the timeline can show it.
 void set_bytes(json::object& record, const std::string& name, const std::string& bytes) {
   if (wt::is_utf8(bytes)) {
@@ -62,24 +41,6 @@ void set_bytes(json::object& record, const std::string& name, const std::string&
   } else {
     record[name + "_base64"] = absl::Base64Escape(bytes);
   }
-}
-
-// A record that was read has its headers twice, and a program may have changed either form before it writes.
-std::vector<TopicRecord::Header> headers_to_write(const TopicRecord& record) {
-  const auto is_as_read = [&record](const std::string& name) {
-    const auto now = record.headers.find(name);
-    const auto read = record.headers_as_read.find(name);
-    return now != record.headers.end() && read != record.headers_as_read.end() && *now == *read;
-  };
-  std::vector<TopicRecord::Header> headers;
-  for (const TopicRecord::Header& header : record.header_list) {
-    const std::string in_map = header.name + (header.value && !wt::is_utf8(*header.value) ? "_base64" : "");
-    if (!record.headers_as_read.contains(in_map) || is_as_read(in_map)) headers.push_back(header);
-  }
-  for (const auto& [name, value] : record.headers) {
-    if (!is_as_read(name)) headers.push_back({name, value});
-  }
-  return headers;
 }
 
 json::object schema_choice(const TopicRecord::Encoding& encoding) {
@@ -92,7 +53,7 @@ json::object schema_choice(const TopicRecord::Encoding& encoding) {
 
 // The key or the value of a record, in all forms that it may have.
 struct RecordPart {
-  const std::optional<std::string>& bytes;
+  const Bytes& bytes;
   const std::optional<std::string>& json_text;
   const std::optional<TopicRecord::Encoding>& encoding;
   bool was_read;
@@ -112,13 +73,7 @@ json::object to_json(const TopicRecord& record) {
            {record.value, record.value_json, record.encoding, record.schema.has_value()});
   set_part(out, "key", "key_schema",
            {record.key, record.key_json, record.key_encoding, record.key_schema.has_value()});
-  json::array headers;
-  for (const TopicRecord::Header& header : headers_to_write(record)) {
-    json::object one{{"name", header.name}};
-    if (header.value) set_bytes(one, "value", *header.value);
-    headers.emplace_back(std::move(one));
-  }
-  if (!headers.empty()) out["header_list"] = std::move(headers);
+  if (!record.headers.empty()) out["header_list"] = detail::header_fields(record.headers);
   if (record.partition != -1) out["partition"] = record.partition;
   if (record.timestamp_ms != -1) out["timestamp_ms"] = record.timestamp_ms;
   return out;
@@ -141,11 +96,58 @@ json::array next_step(const std::vector<TopicRecord>& records, std::size_t first
 
 }  // namespace
 
-bool operator==(const TopicRecord& one, const TopicRecord& other) {
-  // A record that is still to be encoded has only its JSON text.
-  return one.value == other.value && (one.value || one.value_json == other.value_json) &&
-         one.key == other.key && (one.key || one.key_json == other.key_json) &&
-         headers_to_write(one) == headers_to_write(other);
+json::array detail::header_fields(const Headers& headers) {
+  json::array list;
+  for (const Header& header : headers) {
+    if (!wt::is_utf8(header.name))
+      throw Error(ErrorCode::invalid_argument, "The name of a header must be UTF-8.");
+    json::object one{{"name", header.name}};
+    if (header.value) set_bytes(one, "value", *header.value);
+    list.emplace_back(std::move(one));
+  }
+  return list;
+}
+
+TopicRecord detail::to_record(const json::object& read, const std::string& topic) {
+  TopicRecord record{.value = bytes_at(read, "value"),
+                     .key = bytes_at(read, "key"),
+                     .partition = number_at<int>(read, "partition"),
+                     .timestamp_ms = number_at(read, "timestamp_ms", -1),
+                     .offset = number_at(read, "offset", -1),
+                     .schema = schema_of(read.if_contains("schema")),
+                     .key_schema = schema_of(read.if_contains("key_schema")),
+                     .value_json = optional_text(member(read, "value_json")),
+                     .key_json = optional_text(member(read, "key_json")),
+                     .value_error = text_at(read, "value_error"),
+                     .key_error = text_at(read, "key_error"),
+                     .topic = bytes_at(read, "topic").value_or(topic),
+                     .entry = number_at(read, "entry", -1),
+                     .batch_index = number_at<int>(read, "batch_index", -1)};
+  for (const json::value& header : items(member(read, "header_list")))
+    record.headers.push_back({bytes_at(header, "name").value_or(""), bytes_at(header, "value")});
+  record.delivery_count = record.entry < 0 ? number_at<int>(read, "delivery_count", -1)
+                                           : number_at<int>(read, "redelivery_count", 0) + 1;
+  return record;
+}
+
+std::vector<TopicRecord> detail::read_records(
+    const std::string& topic, int partition, std::int64_t from,
+    absl::FunctionRef<json::object(const json::object&)> read_page) {
+  std::vector<TopicRecord> all;
+  std::vector<std::pair<int, std::int64_t>> unread{{partition, from}};
+  while (!unread.empty()) {
+    const auto [number, offset] = unread.back();
+    unread.pop_back();
+    const json::object page =
+        read_page({{"do", "read_records"}, {"topic", topic}, {"partition", number}, {"from", offset}});
+    for (const json::value& stored : page.at("records").as_array())
+      all.push_back(to_record(stored.as_object(), topic));
+    for (const json::value& rest : items(member(page, "more")))
+      unread.emplace_back(rest.at("partition").to_number<int>(), rest.at("offset").to_number<std::int64_t>());
+  }
+  if (!std::ranges::is_sorted(all, {}, &TopicRecord::partition))
+    std::ranges::stable_sort(all, {}, &TopicRecord::partition);
+  return all;
 }
 
 // With delays, the leaders of a topic that was just created are still opening their logs.
@@ -171,6 +173,7 @@ std::vector<TopicRecord> Cluster::write(const std::string& topic, detail::Record
     const json::object written =
         impl->tell({{"do", "write_records"}, {"topic", topic}, {"records", next_step(records, done)}});
     for (const json::value& position : written.at("records").as_array()) {
+      records.at(done).topic = topic;
       records.at(done).partition = position.at("partition").to_number<int>();
       records.at(done++).offset = position.at("offset").to_number<std::int64_t>();
     }
@@ -182,21 +185,8 @@ std::vector<TopicRecord> Cluster::records(const std::string& topic, int partitio
   const auto impl = impl_;
   wt::harness::search::note_any_unwinding();
   impl->await_leaders(topic);
-  std::vector<TopicRecord> all;
-  std::vector<std::pair<int, std::int64_t>> unread{{partition, from}};
-  while (!unread.empty()) {
-    const auto [number, offset] = unread.back();
-    unread.pop_back();
-    const json::object page =
-        impl->tell({{"do", "read_records"}, {"topic", topic}, {"partition", number}, {"from", offset}});
-    for (const json::value& stored : page.at("records").as_array())
-      all.push_back(to_record(stored.as_object()));
-    if (!page.contains("more")) continue;
-    for (const json::value& rest : page.at("more").as_array())
-      unread.emplace_back(rest.at("partition").to_number<int>(), rest.at("offset").to_number<std::int64_t>());
-  }
-  std::ranges::stable_sort(all, {}, &TopicRecord::partition);
-  return all;
+  return detail::read_records(topic, partition, from,
+                              [&impl](const json::object& request) { return impl->tell(request); });
 }
 
 }  // namespace v1

@@ -1,4 +1,5 @@
-// Runs scenario files and converts recordings through the program (include/wavetank/scenario.h).
+// What the library does through the program: it runs scenario files, converts recordings and starts the
+// scheduler.
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 
@@ -13,6 +14,7 @@
 #include "harness/host/system/environment.h"
 #include "harness/host/system/file_names.h"
 #include "harness/host/system/kept_recordings.h"
+#include "harness/host/system/test_run.h"
 #include "harness/host/system/this_process.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -136,6 +138,17 @@ ConversionResult convert_recording(const std::string& recording, const std::stri
           .notes = fields::texts_at(outcome, "notes"),
           .missing = fields::texts_at(outcome, "missing"),
           .report = messages};
+}
+
+void detail::restart_below_scheduler(char** arguments) {
+  if (wt::harness::is_in_test_run() || *arguments == nullptr) return;
+  for (char** argument = arguments + 1; *argument != nullptr; ++argument) {
+    const std::string_view word = *argument;
+    if (word.starts_with("--list-") || word == "--gtest_list_tests") return;
+  }
+  const std::string problem = wt::harness::start_test_run(scenario_program(), arguments);
+  if (!problem.empty())
+    std::fprintf(stderr, "wavetank: This test runs without the scheduler, because %s\n", problem.c_str());
 }
 
 std::vector<std::string> detail::scenario_files(const std::string& folder) {

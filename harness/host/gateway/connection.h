@@ -42,6 +42,7 @@ class Connection final : public PollSource {
   enum class ReadEnd : std::uint8_t { open, end_of_stream, reset };
   // Reads until nothing is left or `limit_bytes` came.
   ReadEnd read(ReadBuffer& buffer, std::size_t limit_bytes, std::vector<Slice>& pieces);
+  bool has_client_closed() const noexcept { return read_ended_ || broken_; }
   // Whether the last read stopped at its limit: the rest need not be where the poller can see it.
   std::size_t frame_bytes() const noexcept { return frames_.frame_bytes(); }
   bool more_to_read() const noexcept { return more_to_read_; }

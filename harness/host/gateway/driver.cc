@@ -15,7 +15,7 @@ Driver::Driver(Simulated& simulated, const DriverOptions& options, WallClock& wa
       streams_(simulated.streams()),
       runner_(simulated, static_cast<const RunnerOptions&>(options), *this, wall, recorder) {
   runner_.set_interrupt(&stopping_);
-  if (const PauseLink* const pauses = options.listen ? pauses_of_test_run() : nullptr)
+  if (const PauseLink* const pauses = options.listen && !options.may_flow ? pauses_of_test_run() : nullptr)
     late_.emplace(*pauses, runner_, wall, options.clock == ClockMode::flow && options.drive == Drive::thread);
 }
 
@@ -82,8 +82,25 @@ bool Driver::set_listening(std::size_t index, bool listening) {
 void Driver::run_thread() {
   mark_cluster_thread();
   owner_.store(std::this_thread::get_id());
-  while (!stopping_.load(std::memory_order_relaxed)) turn(kNever_ns);
-  finish();
+  while (!stopping_.load(std::memory_order_relaxed) && !is_ending_flow_.load()) turn(kNever_ns);
+  if (options_.drive == Drive::thread) finish();
+}
+
+void Driver::begin_flow() {
+  // Another thread of the caller may be in a turn. Below the scheduler, only one of them runs at a time.
+  while (in_turn_) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  owner_.store({});
+  runner_.set_clock(ClockMode::flow);
+  thread_.emplace([this] { run_thread(); });
+}
+
+void Driver::end_flow() {
+  is_ending_flow_.store(true);
+  poller_->wake();
+  thread_.reset();
+  is_ending_flow_.store(false);
+  owner_.store(std::this_thread::get_id());
+  runner_.set_clock(ClockMode::virtual_time);
 }
 
 void Driver::stop() {
@@ -155,6 +172,14 @@ void Driver::turn(DurationNs at_most_wall_ns) {
 std::vector<ListenerAddress> Driver::addresses() const {
   const std::lock_guard lock(addresses_mutex_);
   return addresses_;
+}
+
+std::vector<ConnectionId> Driver::open_connections() const {
+  std::vector<ConnectionId> open;
+  for (const auto& [id, connection] : connections_) {
+    if (!connection->has_client_closed()) open.push_back(id);
+  }
+  return open;
 }
 
 DriverStats Driver::stats() {

@@ -112,6 +112,10 @@ class Driver final : private Host {
   void stop();
   // One turn that waits at most so long. Drive::caller only. False after stop().
   bool pump(DurationNs at_most_wall_ns);
+  // With RunnerOptions::may_flow, the clock flows and the driver has a thread between these two calls. The
+  // thread that makes the second one then pumps.
+  void begin_flow();
+  void end_flow();
 
   // --- any thread ---
   // Runs `work` between two steps, as a read-only question: it must not change the simulation, and leaves
@@ -150,6 +154,8 @@ class Driver final : private Host {
   // Where clients are to connect. By listener, fixed after start() except that listeners may be added.
   std::vector<ListenerAddress> addresses() const;
   DriverStats stats();
+  // Returns the connections that their clients have not closed. On the driver's thread only.
+  std::vector<ConnectionId> open_connections() const;
 
   // To be used before start() or on the driver's thread.
   Runner& runner() noexcept { return runner_; }
@@ -177,6 +183,7 @@ class Driver final : private Host {
   void run_calls() override;
   void await(Completion& completion);
   bool inside() const;
+  bool pumps_here() const;
 
   // driver_sockets.cc: what comes through sockets
   void read_connections() override;
@@ -239,6 +246,7 @@ class Driver final : private Host {
   std::optional<Thread> thread_;
   std::atomic<std::thread::id> owner_;
   std::atomic<bool> stopping_ = false;
+  std::atomic<bool> is_ending_flow_ = false;
   bool started_ = false;
   bool in_turn_ = false;
   mutable std::mutex addresses_mutex_;

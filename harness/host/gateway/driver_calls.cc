@@ -6,10 +6,14 @@ bool Driver::inside() const {
   return owner_.load() == std::this_thread::get_id() && in_turn_;
 }
 
+bool Driver::pumps_here() const {
+  return options_.drive == Drive::caller && owner_.load() == std::this_thread::get_id();
+}
+
 bool Driver::post(std::function<void()> work) {
   if (in_forked_child()) return false;  // where the mailbox may be locked for good
   if (!mailbox_.put(std::move(work))) return false;
-  poller_->wake();
+  if (!pumps_here()) poller_->wake();
   return true;
 }
 
@@ -23,10 +27,11 @@ void Driver::run_calls() {
 
 // The thread that pumps has to do the work that it waits for.
 void Driver::await(Completion& completion) {
-  if (options_.drive == Drive::caller && owner_.load() == std::this_thread::get_id()) {
-    while (!completion.is_done() && pump(kMillisecond_ns)) {
+  while (!completion.is_done() && pumps_here()) {
+    if (!pump(kMillisecond_ns)) {
+      mailbox_.close();
+      break;
     }
-    if (!completion.is_done()) mailbox_.close();
   }
   completion.wait();
 }

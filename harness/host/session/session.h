@@ -58,6 +58,14 @@ class Session {
   SimulatedCluster& simulated() noexcept { return simulated_; }
   SessionCore& core() noexcept { return *core_; }
 
+  // Makes an observer of the core that lives as long as the session.
+  template <class Part>
+  Part& add_part() {
+    const auto part = std::make_shared<Part>(*core_);
+    parts_.push_back(part);
+    return *part;
+  }
+
   // Who waits for whom, and when something would happen next: for the report of a wait that took too long.
   std::string waiting_report();
 
@@ -92,6 +100,7 @@ class Session {
   std::unique_ptr<TlsFiles> tls_files_;
   std::unique_ptr<Driver> driver_;
   std::unique_ptr<SessionCore> core_;
+  std::vector<std::shared_ptr<void>> parts_;
   ClientAddresses addresses_;
 };
 

@@ -63,6 +63,24 @@ struct PauseLink {
   int64_t (*pass)(enum PauseSite site, const char* subject);
 };
 
+// The shim exports a function of this name without arguments. It returns a pointer to a RunLink, or null.
+#define WT_TEST_RUN_FUNCTION "wavetank_test_run_v1"
+
+// A run of a campaign has a schedule, random bytes and a date that depend on nothing before it.
+struct RunLink {
+  // If the process ends before end(), the command fails and prints the description.
+  void (*begin)(uint64_t seed, const char* description);
+  void (*end)(void);
+  // The date holds for this process alone, until end().
+  void (*set_date)(int64_t unix_ns);
+  // Returns the name of a living thread that this process has started since begin(), or null after the last.
+  const char* (*thread_name)(int index);
+  // Returns how long a thread has waited inside a call of librdkafka without a timeout, or -1 after the last.
+  int64_t (*time_in_librdkafka_ns)(int index);
+  int64_t (*wait_limit_ns)(void);
+  int64_t (*real_monotonic_ns)(void);
+};
+
 struct ClockLink {
   // How far the shared clock is ahead of the machine's.
   int64_t (*skipped_ns)(void);

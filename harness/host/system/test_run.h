@@ -1,6 +1,7 @@
 // What a cluster does differently under `wavetank test`. Elsewhere these functions have no effect.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 
@@ -17,6 +18,17 @@ void note_warning_in_test_run(const std::string& text);
 void note_for_failed_test_run(const std::string& text);
 // Returns null without --max-delay.
 const PauseLink* pauses_of_test_run();
+// Returns null outside `wavetank test`.
+const RunLink* run_link();
+// Under that command, the standard clocks show virtual time.
+inline std::chrono::steady_clock::time_point real_now() {
+  using Clock = std::chrono::steady_clock;
+  if (run_link() == nullptr) return Clock::now();
+  return Clock::time_point(std::chrono::nanoseconds(run_link()->real_monotonic_ns()));
+}
+// Replaces this process with `PROGRAM test -- ARGUMENTS`. If that cannot work it returns the reason, or
+// nothing on a system without the command.
+std::string start_test_run(const std::string& program, char** arguments);
 // The summary of a sweep has these. The shim itself counts the clusters that share its clock.
 void count_in_test_run(int clusters, int requests);
 // Returns the requests so far, to all clusters of the run.

@@ -17,7 +17,7 @@ const char* counted_point(const RequestRow& request) {
 }
 
 Fault counter_of(const RequestRow& request) {
-  return rule_fault(counted_point(request), "observe", std::string(request.name)).at(0);
+  return rule_fault(counted_point(request), "observe", {std::string(request.name)}).at(0);
 }
 
 std::uint64_t passes_of(const Passes& passes, std::string_view api) {
@@ -98,9 +98,20 @@ std::vector<Fault> request_faults(const Passes& passes, std::uint64_t count) {
     for (std::size_t index = 0; index < kKinds.size(); ++index) {
       const auto kind = static_cast<Kind>(index);
       if (!can_strike(kind, request, passes)) continue;
-      Fault fault = request_fault(kind, {std::string(request.name)});
-      // A simulated client knows the fate of each send, so a failure after the write is the telling one.
-      if (request.is_pulsar && row_of(kind).has(after_handling)) fault.point = "pulsar.command.answered";
+      const Fault fault = any_client_fault(kind, std::string(request.name));
+      for (const std::uint64_t nth : spread(passes_of(passes, request.name), count))
+        faults.push_back(fault.at(nth));
+    }
+  }
+  return faults;
+}
+
+std::vector<Fault> lasting_faults(const Passes& passes, std::uint64_t count) {
+  std::vector<Fault> faults;
+  for (const RequestRow& request : kRequests) {
+    for (const KindRow& row : kKinds) {
+      if (!strikes_any_client(row.kind, request) || request.kinds.has(row.kind)) continue;
+      const Fault fault = any_client_fault(row.kind, std::string(request.name));
       for (const std::uint64_t nth : spread(passes_of(passes, request.name), count))
         faults.push_back(fault.at(nth));
     }

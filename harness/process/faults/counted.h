@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/faults/fault.h"
+#include "harness/process/faults/names.h"
 
 namespace wt::cluster {
 struct ClusterOptions;
@@ -31,6 +31,9 @@ std::vector<std::uint64_t> spread(std::uint64_t last, std::uint64_t count);
 // that a rule injects alone.
 std::vector<Fault> point_faults(const Passes& passes, std::uint64_t count);
 std::vector<Fault> request_faults(const Passes& passes, std::uint64_t count);
+// Returns what real clients get besides, each at `count` of its passes: late markers, and the outages that
+// outlast their timeouts.
+std::vector<Fault> lasting_faults(const Passes& passes, std::uint64_t count);
 
 // Whether such a kind needs neither a process nor further steps.
 bool is_plain(Kind kind);

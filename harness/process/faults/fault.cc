@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "harness/core/journal/json_access.h"
-#include "harness/core/text/text.h"
 #include "harness/process/faults/retries.h"
 #include "sim/faults/points.h"
 
@@ -35,24 +34,6 @@ const char* retriable_error_at(const Fault& fault) {
   return is_of_pulsar(fault) ? "ServiceNotReady" : "COORDINATOR_NOT_AVAILABLE";
 }
 
-// Of the kinds with one action, the error or the delay chooses.
-Kind kind_of_rule(const Fault& fault) {
-  if (find_request(fault.site.api) == nullptr || fault.action == "hold") return Kind::point;
-  if (fault.action == "answer") {
-    const bool refuses =
-        fault.error == kKafkaRefusal || fault.error == kPulsarRefusal || fault.error == kPulsarCppRefusal;
-    return refuses ? Kind::refused : Kind::retriable;
-  }
-  Kind found = Kind::point;
-  for (std::size_t index = 0; index < kKinds.size(); ++index) {
-    const KindRow& row = kKinds.at(index);
-    if (row.has(of_outage_stage) || row.has(repeats)) continue;
-    if (row.action == fault.action && (found == Kind::point || row.delay_ms == fault.delay_ms))
-      found = static_cast<Kind>(index);
-  }
-  return found;
-}
-
 }  // namespace
 
 std::string Moment::text() const {
@@ -67,7 +48,8 @@ std::string Fault::name() const {
 }
 
 DurationNs Fault::outage_ns() const {
-  const bool fails_writes = kind == Kind::error_outage && find_request(site.api)->role == Role::write;
+  const bool fails_writes = (kind == Kind::error_outage || kind == Kind::response_outage) &&
+                            find_request(site.api)->role == Role::write;
   return (fails_writes ? kWriteOutage_ms : row_of(kind).outage_ms) * kMillisecond_ns;
 }
 
@@ -124,19 +106,6 @@ Fault input_fault(Kind kind, const std::string& topic) {
 
 Fault own_fault(std::string name) {
   return {.kind = Kind::own, .stem = std::move(name)};
-}
-
-Fault rule_fault(std::string point, std::string action, std::string api, std::string error,
-                 std::int64_t delay_ms) {
-  Fault fault{.point = std::move(point),
-              .action = std::move(action),
-              .error = std::move(error),
-              .delay_ms = delay_ms,
-              .site = {std::move(api)}};
-  fault.kind = kind_of_rule(fault);
-  fault.stem = fault.kind == Kind::point ? absl::StrCat("cluster: ", fault.action, " at ", fault.point)
-                                         : kind_name(fault.kind) + " " + fault.site.api;
-  return fault;
 }
 
 json::object rule_of(const Fault& fault) {
@@ -196,16 +165,6 @@ std::string steps_after_rule(const Fault& fault) {
   return "When it holds the request, call stop_broker for a follower of " + topic +
          ". Release the request, crash the other replicas, restart the follower, and call elect_leader with "
          "unclean.";
-}
-
-std::string in_words(const Fault& fault) {
-  if (!fault.has_rule()) return printable(absl::StrCat(fault.stem, ", occurrence ", fault.nth));
-  std::string text = fault.action;
-  if (!fault.error.empty()) absl::StrAppend(&text, " with ", fault.error);
-  if (fault.delay_ms != 0)
-    absl::StrAppend(&text, fault.action == "delay" ? " of " : " after ", fault.delay_ms, " ms");
-  absl::StrAppend(&text, " at ", fault.point, fault.site.api.empty() ? "" : " for ", fault.site.api);
-  return printable(absl::StrCat(text, ", occurrence ", fault.nth));
 }
 
 json::array to_json(const std::vector<Fault>& faults) {

@@ -106,16 +106,11 @@ Fault process_fault(Kind kind, Moment moment);
 std::vector<Fault> process_faults(Kind kind, const Moment& moment);
 Fault input_fault(Kind kind, const std::string& topic);
 Fault own_fault(std::string name);
-// The table's kind and name, if the arguments describe a fault at a request, and else one of the cluster.
-Fault rule_fault(std::string point, std::string action, std::string api = "", std::string error = "",
-                 std::int64_t delay_ms = 0);
 
 // The body for POST /v1/rules.
 cluster::json::object rule_of(const Fault& fault);
 // What a test must do besides arming the rule, as sentences. It is empty when the rule does everything.
 std::string steps_after_rule(const Fault& fault);
-// The fault as its rule has it: "close_after at kafka.request.received for Produce, occurrence 3".
-std::string in_words(const Fault& fault);
 
 // These pass a fault to another process of the same program.
 cluster::json::array to_json(const std::vector<Fault>& faults);

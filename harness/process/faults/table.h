@@ -58,8 +58,9 @@ enum class Kind : std::uint8_t {
   unappended_timeout,
   appended_timeout,
   transactional_input,
-  late_markers,  // Only the search of a test has it.
-  pause,         // See pauses.h.
+  late_markers,     // Only tests and a campaign's real clients get it,
+  response_outage,  // and only the latter get this.
+  pause,            // See pauses.h.
   own,
   point,
   // These two last for one call of a campaign's simulated client.
@@ -209,6 +210,8 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::transactional_input, "aborted transactions in", Subject::input, Situations::all, of_outage_stage},
     {Kind::late_markers, "late markers after", Subject::request, Situations::first_and_middle,
      repeats | waits, "delay", kPastAutomaticCommit_ms},
+    {Kind::response_outage, "outage: lose response to", Subject::request, Situations::first_and_middle,
+     loses_response | lasts | repeats | of_outage_stage, "close_after", 0, "", kOutage_ms},
     {Kind::pause, "long pause", Subject::process, Situations::all},
     {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.

@@ -295,6 +295,8 @@ static bool reads_outside_file(const Call* call) {
 
 long perform_call(Call* call) {
   const Row* row = &kRows[call->number];
+  long passed = 0;
+  if (pass_coverage_call(call, &passed)) return passed;
   spend(row->may_switch && !reads_outside_file(call) ? effort_call : effort_quiet_call);
   if (row->may_switch && !reads_outside_file(call)) {
     trace(call->number);

@@ -117,6 +117,8 @@ Message await_resume(void) {
     }
     if (kind == kShimHorizon) {
       tree->horizon_ns = tree->outgoing_size == 0 ? message.ShimHorizon.time_ns : 0;
+    } else if (kind == kShimSaveCoverage) {
+      save_all_coverage();
     } else if (kind == kShimFreeze) {
       take_checkpoint();
     } else if (kind == kShimMove) {

@@ -119,6 +119,7 @@ static void outlive_children(void) {
 void end_process(int status, enum ShimCause cause) {
   if (me == first_process) become_instance();
   if (status != 0) offer_halt(halt_failure);
+  if (status == SIGTERM || status == SIGINT) save_own_coverage();
   for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) report_close(descriptor);
   if (me == first_process && is_test() && self->id != 0) outlive_children();
   if (me == first_process && is_test()) {

@@ -192,18 +192,26 @@ static void stand_frozen(void) {
   if (tree->freezer != me) give_baton(tree->freezer, tree->running);
 }
 
-void follow_copies_everywhere(void) {
+static void serve_visit(void) {
+  tree->saves_coverage ? save_own_coverage() : follow_copies();
+}
+
+void visit_every_process(void) {
   tree->visitor = me;
   FOR_PROCESSES(process) {
-    if (process == me && !me->is_zombie) follow_copies();
+    if (process == me && !me->is_zombie) serve_visit();
     if (is_other_real_process(process) && !process->is_lent) visit_process(process);
   }
   tree->visitor = NULL;
 }
 
+void follow_copies_everywhere(void) {
+  visit_every_process();
+}
+
 bool serve_visitor(void) {
   if (tree->visitor != NULL) {
-    follow_copies();
+    serve_visit();
     give_baton(tree->visitor, tree->running);
     return true;
   }

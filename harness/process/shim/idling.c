@@ -109,8 +109,9 @@ static void report_stuck_threads(bool has_background) {
 }
 
 bool attend_idle_test(int64_t due_ns) {
-  const bool has_waited =
-      tree->now_ns - tree->test.foreground_ran_ns > (int64_t)tree->setup.wait_limit_s * kSecond_ns;
+  // The run of a campaign has this limit too, and knows more about what it waits for.
+  const int64_t limit_s = tree->setup.wait_limit_s + (tree->test.open_runs > 0 ? 24L * 3600 * 7 : 0);
+  const bool has_waited = tree->now_ns - tree->test.foreground_ran_ns > limit_s * kSecond_ns;
   if (has_waited) tree->test.foreground_ran_ns = tree->now_ns;
   const bool is_stuck = due_ns == kNever_ns || (has_waited && !has_foreground_deadline());
   if (ask_for_input(is_stuck)) return true;

@@ -19,7 +19,27 @@ static LockFunction* next_function(LockFunction** known, const char* name) {
   static LockFunction* next;  \
   const int result = next_function(&next, #name)((void*)(lock))
 
+// clang links its sanitizers' interceptors into the program, where they come first. They keep frame pointers.
+static const void* caller_of(void* const* frame) {
+  void* const* outer = frame[0];
+  const bool is_intercepted =
+      me->traits.is_sanitized && is_main_code(frame[1]) && (uintptr_t)outer - (uintptr_t)frame < kBlock_bytes;
+  return is_intercepted ? outer[1] : frame[1];
+}
+
 // --- the locks of C and C++ ---
+
+// A wait for a condition has its lock held, so this tells in which library a thread waits.
+static void note_lock(void* const* frame) {
+  if (self == NULL || tree->test.open_runs == 0) return;
+  if (self->lock_depth < COUNT_OF(self->lock_callers)) self->lock_callers[self->lock_depth] = caller_of(frame);
+  ++self->lock_depth;
+  self->locked_ns = tree->now_ns;
+}
+
+static void note_unlock(void) {
+  if (self != NULL && self->lock_depth > 0) --self->lock_depth;
+}
 
 static void before_lock(void) {
   if (self == NULL) return;
@@ -33,11 +53,13 @@ WT_INTERPOSE int pthread_mutex_lock(pthread_mutex_t* mutex) {
   before_lock();
   if (self != NULL) ++self->held_locks;
   CALL_NEXT(pthread_mutex_lock, mutex);
+  note_lock(__builtin_frame_address(0));
   return result;
 }
 
 // A thread that was woken and now lets go of its last lock has probably taken a job from a queue.
 WT_INTERPOSE int pthread_mutex_unlock(pthread_mutex_t* mutex) {
+  note_unlock();
   CALL_NEXT(pthread_mutex_unlock, mutex);
   if (self == NULL || self->held_locks == 0 || --self->held_locks > 0 || !self->was_woken) return result;
   self->was_woken = false;
@@ -60,6 +82,13 @@ WT_INTERPOSE int pthread_rwlock_wrlock(pthread_rwlock_t* lock) {
 WT_INTERPOSE int mtx_lock(mtx_t* mutex) {
   if (self != NULL && !self->is_of_client) before_lock();
   CALL_NEXT(mtx_lock, mutex);
+  note_lock(__builtin_frame_address(0));
+  return result;
+}
+
+WT_INTERPOSE int mtx_unlock(mtx_t* mutex) {
+  note_unlock();
+  CALL_NEXT(mtx_unlock, mutex);
   return result;
 }
 
@@ -91,14 +120,6 @@ unsigned draw_from_device(void) {
     fill_random(&value, sizeof value);
   }
   return value;
-}
-
-// clang links its sanitizers' interceptors into the program, where they come first. They keep frame pointers.
-static const void* caller_of(void* const* frame) {
-  void* const* outer = frame[0];
-  const bool is_intercepted =
-      me->traits.is_sanitized && is_main_code(frame[1]) && (uintptr_t)outer - (uintptr_t)frame < kBlock_bytes;
-  return is_intercepted ? outer[1] : frame[1];
 }
 
 // librdkafka seeds its backoffs and its choice of brokers from a thread's address or from OpenSSL, and so

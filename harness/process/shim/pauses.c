@@ -131,7 +131,7 @@ static void serve_pause(void) {
 
 // A cluster stands for other machines, and its pauses are those of its requests.
 static bool can_pause(void) {
-  return has_pauses() && self->id != 0 && !self->is_of_cluster && !self->is_of_runtime &&
+  return has_pauses() && tree->test.open_runs == 0 && self->id != 0 && !self->is_of_cluster && !self->is_of_runtime &&
          me->traits.runtime != runtime_shell && (me->is_peer || !me->only_serves) &&
          !is_same_text(me->name, "wavetank");
 }

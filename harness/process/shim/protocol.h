@@ -66,8 +66,13 @@ struct ShimTraits {
   uint8_t is_sanitized;
   uint8_t hides_user;   // The program refuses the real user, who is root or has no name.
   uint8_t checks_code;  // The shim must not change its instructions.
-  uint8_t unused;
+  uint8_t has_coverage;
 };
+
+// A program with one of these functions has coverage. Each writes the counters of its program or library.
+#define WT_GCC_GCOV_WRITER "__gcov_exit"
+#define WT_CLANG_GCOV_WRITER "llvm_writeout_files"
+#define WT_LLVM_COV_WRITER "__llvm_profile_write_file"
 
 // A message is this header, the struct of its kind, and a payload. No struct has padding.
 struct ShimHeader {
@@ -282,6 +287,7 @@ enum ShimProblemKind {
   problem_lost_datagram,
   problem_warning_of_cluster,
   problem_note_of_cluster,
+  problem_open_run,  // The text describes the run of a campaign, and is empty at its end.
   problem_clock_behind,
   problem_clock_moved,
   problem_clock_kept,
@@ -455,6 +461,11 @@ struct ShimCopied {
   int32_t unused;
 };
 
+// The instance is about to be killed. It responds with ShimFrozen.
+struct ShimSaveCoverage {
+  int32_t unused;
+};
+
 struct ShimFreeze {
   int32_t unused;
 };
@@ -485,7 +496,7 @@ struct ShimReap {
   X(ShimGrown) X(ShimClaim) X(ShimAppend) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
   X(ShimShutdown) X(ShimClose) X(ShimConsumed) X(ShimSetup) X(ShimProgram) X(ShimConnected) X(ShimBound) \
   X(ShimPauses) X(ShimRetry) X(ShimResume) X(ShimHorizon) X(ShimData) X(ShimIncoming) X(ShimSignal) \
-  X(ShimInput) X(ShimCopied) X(ShimFreeze) X(ShimMove) X(ShimFork) X(ShimReap)
+  X(ShimInput) X(ShimCopied) X(ShimSaveCoverage) X(ShimFreeze) X(ShimMove) X(ShimFork) X(ShimReap)
 // clang-format on
 
 // The kind of a message is the name of its struct after a `k`.

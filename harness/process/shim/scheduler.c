@@ -130,7 +130,7 @@ uint64_t draw_switch(uint64_t* generator) {
 }
 
 void maybe_switch(void) {
-  if (tree->thread_count == 1 || (is_test() && !interleaves())) return;
+  if (tree->thread_count == 1 || (is_test() && !interleaves()) || is_saving_coverage()) return;
   if (draw_switch(&tree->schedule_random) % kSwitchRarity != 0) return;
   if (is_test()) redraw_priorities();
   switch_to(NULL);
@@ -222,7 +222,7 @@ void spend(enum Effort effort) {
                                  [effort_call] = 8,
                                  [effort_vain_call] = 200};
   ticks_without_call = 0;
-  if (is_free(effort)) return;
+  if (is_saving_coverage() || is_free(effort)) return;
   if (effort == effort_clock) {
     charge(me->traits.runtime == runtime_dotnet ? kDotnetClockRead_ns : kClockRead_ns);
     self->clock_effort += kWeights[effort];

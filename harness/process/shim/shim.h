@@ -282,6 +282,8 @@ void follow_copies_everywhere(void);
 // A process that gets the baton calls this. It returns whether the baton came only for one of these, and has
 // gone on.
 bool serve_visitor(void);
+// Each follows the copies of its files, or saves its coverage if the tree does that.
+void visit_every_process(void);
 // Takes the arguments of MADV_WIPEONFORK.
 void note_wiped_range(void* begin, long size);
 
@@ -320,6 +322,15 @@ void wrap_java_locks(void);
 bool is_of_interpreter(const int* futex);
 void preempt_python(void);
 void wrap_python_locks(void);
+
+// --- coverage.c ---
+
+bool is_saving_coverage(void);
+// Returns false if the call has nothing to do with a file of coverage.
+bool pass_coverage_call(Call* call, long* result);
+// After these, the process and the whole tree must end.
+void save_own_coverage(void);
+void save_all_coverage(void);
 
 // --- go_environment.c ---
 

@@ -26,7 +26,7 @@ bool is_valid_time(const struct timespec* time) {
 int64_t origin_of(int clock) {
   const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI ||
                        clock == CLOCK_REALTIME_ALARM;
-  return is_wall ? tree->setup.boot_ns : 0;
+  return is_wall ? tree->setup.boot_ns + me->date_shift_ns : 0;
 }
 
 // A wait ends a little late, as on a real machine. Otherwise a program that rounds its timeouts down to

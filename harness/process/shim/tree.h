@@ -172,6 +172,7 @@ typedef struct Process {
   int fatal_signal, parent_death_signal;
   int user, effective_user, user_group, effective_user_group;
   int64_t began_ns, cpu_ns, children_cpu_ns;
+  int64_t date_shift_ns;    // See RunLink.
   int64_t paused_until_ns;  // Only the thread of a cluster runs before this time.
   Ordinal started_threads;
   struct ShimTraits traits;
@@ -214,6 +215,10 @@ typedef struct Thread {
   bool is_reported_blocked, is_woken_by_client;
   int held_locks;
   bool was_woken, is_of_client, awaits_preemption;
+  bool precedes_run;  // See RunLink.
+  int lock_depth;
+  const void* lock_callers[4];  // They took the locks that it holds in a run, the latest at locked_ns.
+  int64_t locked_ns;
   bool has_result;  // A shortcut has made the call, which the next trap only finishes.
   long result;
   uint64_t blocked_signals, pending_signals, awaited_signals;
@@ -274,6 +279,7 @@ typedef struct {
   long waits, ports_taken;
   long peer_serial;  // See WT_TEST_LISTENER_PATH. It is 0 without peers.
   struct TestCounts counts;
+  int open_runs;  // See RunLink.
   Object* input;
   bool has_printed;                // This concerns the time since the last ShimRead.
   uint64_t* seen_cases;            // A bit for the hash of each name.
@@ -308,9 +314,10 @@ typedef struct {
   long written_bytes;  // See ShimGrown.
   long last_serial;
   int last_id, last_segment;
-  Process* holder;                // It has the baton.
-  Process* freezer;               // It had the baton when the tree was frozen.
-  Process* visitor;               // It lends the baton to each other process, for follow_copies().
+  Process* holder;   // It has the baton.
+  Process* freezer;  // It had the baton when the tree was frozen.
+  Process* visitor;  // It lends the baton to each other process, for visit_every_process().
+  bool saves_coverage;
   int reaped_leader, fork_error;  // With these, the frozen processes talk to each other.
   int tracer;                     // The descendants of this real process may attach a debugger.
   Thread* running;                // The baton's next holder runs it, or chooses a thread if it is null.

@@ -132,6 +132,17 @@ std::optional<Channel> Channel::freeze() {
   return std::nullopt;
 }
 
+void Channel::save_coverage() {
+  transcript_ = nullptr;
+  send({ShimSaveCoverage{}});
+  try {
+    std::optional<Message> message = read_message();
+    while (message && message->as<ShimFrozen>() == nullptr) message = read_message();
+  } catch (const Problem&) {  // An instance that is stuck loses its counters, and the run keeps its verdict.
+    return;
+  }
+}
+
 void Channel::move_to(std::string folder) {
   folder.resize(kShimPath_bytes);
   send({ShimMove{}, std::move(folder)});

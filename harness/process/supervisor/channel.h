@@ -50,6 +50,8 @@ class Channel {
   std::optional<Channel> freeze();
   // Tells a fork of a frozen instance the run's folder, and waits until it has its files and their locks.
   void move_to(std::string folder);
+  // Waits until the instance has written its coverage, after which it must be killed.
+  void save_coverage();
   // These have arrived during freeze(), and receive() returns them first.
   std::deque<Message>& backlog() { return backlog_; }
 

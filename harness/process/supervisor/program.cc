@@ -6,6 +6,7 @@
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 #include <elf.h>
+#include <re2/re2.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
@@ -106,6 +107,8 @@ Executable read_executable(const std::string& path) {
     if (kHasRoomForTsan == 0 && has("__tsan_init"))
       refuse_program(path, "has ThreadSanitizer, which the simulation cannot run on " WT_PROCESSOR_NAME
                            ". Build it without");
+    if (has(WT_GCC_GCOV_WRITER) || has(WT_CLANG_GCOV_WRITER) || has(WT_LLVM_COV_WRITER))
+      traits.has_coverage = true;
     if (has("BORINGSSL_bcm_text_start")) traits.checks_code = true;
   }
   for (std::size_t i = 0; i < header.e_phnum; ++i) {
@@ -165,6 +168,10 @@ void prepend_entry(std::string& list, const std::string& entry, const char* sepa
   if (list.find(entry) == std::string::npos) list = absl::StrCat(entry, list.empty() ? "" : separator, list);
 }
 
+bool is_isolated(const Variables& variables, ShimLoad load) {
+  return load == load_none || (variables.contains("TMPDIR") && variables.at("TMPDIR") == kScratchPath);
+}
+
 // G1's refinement thread would spin until the service's threads move. Without it they refine by themselves.
 // Without the two intrinsics, the locks of java.util.concurrent pass through the shim.
 std::vector<std::string> java_options(ShimLoad load, const Variables& variables) {
@@ -173,9 +180,25 @@ std::vector<std::string> java_options(ShimLoad load, const Variables& variables)
   if (load == load_none || load == load_overloaded)
     options.insert(options.end(), {"-XX:+UnlockDiagnosticVMOptions",
                                    "-XX:DisableIntrinsic=_compareAndSetInt,_compareAndSetLong"});
-  if (load == load_none || (variables.contains("TMPDIR") && variables.at("TMPDIR") == kScratchPath))
-    options.push_back(absl::StrCat("-Djava.io.tmpdir=", kScratchPath));
+  if (is_isolated(variables, load)) options.push_back(absl::StrCat("-Djava.io.tmpdir=", kScratchPath));
   return options;
+}
+
+// Only a name with %m makes LLVM's runtime add to a file. A service's working folder ends with its run.
+std::string merged_profile(const Variables& variables, ShimLoad load) {
+  const auto given = variables.find("LLVM_PROFILE_FILE");
+  std::string name = given == variables.end() || given->second.empty() ? "default" : given->second;
+  if (name.starts_with("/dev/")) return name;
+  if (name.ends_with(".profraw")) name.resize(name.rfind('.'));
+  if (!RE2::PartialMatch(name, "%[0-9]*m")) name += "-%m";
+  name += ".profraw";
+  if (load != load_none || name.starts_with("%t")) return name;
+  // The first run would otherwise create the folder, and differ from the others.
+  const std::filesystem::path path = std::filesystem::absolute(name);
+  std::error_code ignored;
+  if (!absl::StrContains(path.parent_path().string(), '%'))
+    std::filesystem::create_directories(path.parent_path(), ignored);
+  return path;
 }
 
 void add_runtime_settings(Program& program, Variables& variables, ShimLoad load) {
@@ -212,6 +235,8 @@ void add_runtime_settings(Program& program, Variables& variables, ShimLoad load)
                                     ::geteuid() == 0 ? "root" : "a user without a name");
   if (variables.contains("GODEBUG") && absl::StrContains(variables["GODEBUG"], "fips140=o"))
     program.traits.checks_code = true;
+  if (program.traits.has_coverage && is_isolated(variables, load))
+    variables["LLVM_PROFILE_FILE"] = merged_profile(variables, load);
   if (!program.traits.is_sanitized) return;
   // The leak check needs ptrace, and clang's symbolizer would be one more process in each report.
   const std::string common =
@@ -247,8 +272,8 @@ std::string Program::path_for_exec() const {
 
 Variables inherited_variables() {
   Variables variables;
-  for (const char* name :
-       {"PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "PYTHONPATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH"}) {
+  for (const char* name : {"PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "PYTHONPATH", "JAVA_HOME", "CLASSPATH",
+                           "NODE_PATH", "LLVM_PROFILE_FILE", "GCOV_PREFIX", "GCOV_PREFIX_STRIP"}) {
     if (const char* const value = std::getenv(name)) variables[name] = value;
   }
   return variables;

@@ -92,6 +92,7 @@ void Snapshot::run_to_snapshot() {
           answer_exec(channel_, *message, folder_.path(), launch_.load, launch_.adapter);
       if (program) settings_.insert(program->settings);
       has_sanitizer_ = has_sanitizer_ || (program && program->traits.is_sanitized != 0);
+      has_coverage_ = has_coverage_ || (program && program->traits.has_coverage != 0);
       runs_python_ = runs_python_ || (program && program->traits.runtime == runtime_python);
       if (program && exec->is_first_process != 0) program_ = *program;
     } else if (message->as<ShimHello>() != nullptr) {

@@ -61,6 +61,7 @@ class Snapshot {
   const Plan& plan() const { return plan_; }
   const Program& program() const { return program_; }
   bool has_sanitizer() const { return has_sanitizer_; }
+  bool has_coverage() const { return has_coverage_; }
   bool runs_python() const { return runs_python_; }
   // The settings of every program that has run so far.
   const std::set<std::string>& settings() const { return settings_; }
@@ -88,6 +89,7 @@ class Snapshot {
   Program program_;
   std::set<std::string> settings_;
   bool has_sanitizer_ = program_.traits.is_sanitized != 0;
+  bool has_coverage_ = program_.traits.has_coverage != 0;
   bool runs_python_ = program_.traits.runtime == runtime_python;
   Descriptor output_;  // The dynamic linker writes here.
   Channel channel_;

@@ -249,6 +249,7 @@ void Supervisor::start(Service& service) {
     instance.due_ns = std::max(now(), instance.snapshot->time_ns());
     instance.program = instance.snapshot->program();
     instance.has_sanitizer = instance.snapshot->has_sanitizer();
+    instance.has_coverage = instance.snapshot->has_coverage();
     instance.pid = is_replayed ? -1 : 0;
     if (!is_replayed) fork_instance(instance, instance.snapshot->tree());
     note_event(instance, "starts");
@@ -275,7 +276,10 @@ void Supervisor::remove_leavers() {
 }
 
 void Supervisor::crash(Service& service) {
-  for_instances(service, [this](Instance& instance) { end(instance, "a crash by the test"); });
+  for_instances(service, [this](Instance& instance) {
+    if (instance.has_coverage && instance.parent && instance.debugger == 0) instance.channel.save_coverage();
+    end(instance, "a crash by the test");
+  });
 }
 
 void Supervisor::terminate(Service& service) {

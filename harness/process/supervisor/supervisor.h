@@ -73,6 +73,7 @@ struct Instance : Endpoint {
   std::unique_ptr<Transcript> transcript;
   Program program;  // That of its first process.
   bool has_sanitizer = false;
+  bool has_coverage = false;
   Channel channel;
   pid_t pid = 0;  // It is 0 after the end, and -1 during a replay.
   std::optional<ShimEnded> own_end;

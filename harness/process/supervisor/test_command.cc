@@ -109,6 +109,8 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
     terminal.note_cluster_warning(message.payload);
   } else if (problem != nullptr && problem->kind == problem_note_of_cluster) {
     terminal.note_for_failure(message.payload);
+  } else if (problem != nullptr && problem->kind == problem_open_run) {
+    terminal.note_open_run(problem->pid, message.payload);
   } else if (problem != nullptr && problem->kind == problem_clock_behind) {
     terminal.warn_at_once(instance.service_name + " " +
                           describe_problem(*problem, printable(message.payload)).what);

@@ -207,6 +207,7 @@ void Supervisor::on_exec(Instance& instance, const Message& request) {
   if (!program) return;
   note_settings(instance, program->settings);
   instance.has_sanitizer = instance.has_sanitizer || program->traits.is_sanitized != 0;
+  instance.has_coverage = instance.has_coverage || program->traits.has_coverage != 0;
   if (instance.service->spec.terminal != nullptr) instance.latest_program = *program;
   if (request.as<ShimExec>()->is_first_process != 0) instance.program = *program;
 }

@@ -104,9 +104,11 @@ Workspace::Workspace() : scratch_("processes") {
         Remedy::other_machine};
   }
   if (is_in_test_run()) {
-    throw Problem{"process.start",
-                  "cannot run below 'wavetank test', because a campaign controls its processes "
-                  "itself. Run this test without that command."};
+    throw Problem{
+        "process.start",
+        "cannot run below the scheduler of 'wavetank test', because a campaign controls its processes "
+        "itself. Move the tests with a sim::Process into a test program of their own, which does not link "
+        "wavetank::scheduler and runs without that command."};
   }
   library_ = file_in_memory("wavetank-shim", wavetank_shim, wavetank_shim_bytes);
   loader_ = file_in_memory("wavetank-loader", wavetank_loader, wavetank_loader_bytes);

@@ -316,7 +316,7 @@ StatusOr<Sweep> sweep_of(const Scenario& workload, std::uint64_t passes, const W
 }
 
 Trial with_fault(const Scenario& workload, const Fault& fault) {
-  return {in_words(fault), with_rules(workload, {rule_step("fault", rule_of(fault))})};
+  return {fault.name(), with_rules(workload, {rule_step("fault", rule_of(fault))})};
 }
 
 Trial with_disruption(const Scenario& workload, const Fault& fault) {
@@ -337,12 +337,12 @@ StatusOr<std::vector<RequestFault>> request_faults_of(const Scenario& workload, 
   // A rule that never acts fails its run, and not every request has a response, so each kind is counted too.
   const std::vector<Fault> kinds = faults::request_faults(requests->passes, 1);
   counters.clear();
-  for (const Fault& kind : kinds) add_dormant_rule(faults::in_words(kind), faults::rule_of(kind), counters);
+  for (const Fault& kind : kinds) add_dormant_rule(kind.stem, faults::rule_of(kind), counters);
   StatusOr<Calm> possible = count_requests(workload, counters, wanted);
   if (!possible.ok()) return possible.status();
   std::vector<RequestFault> all;
   for (Fault fault : kinds) {
-    for (const std::uint64_t nth : faults::spread(possible->passes[faults::in_words(fault)], passes)) {
+    for (const std::uint64_t nth : faults::spread(possible->passes[fault.stem], passes)) {
       fault.nth = nth;
       all.push_back({fault.name(), faults::rule_of(fault)});
     }

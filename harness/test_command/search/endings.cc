@@ -77,6 +77,16 @@ std::string with_end(const std::string& recording) {
   return recorder.intact() ? std::string(copy->copy().text()) : recording;
 }
 
+// Returns the error and its first stack. The end of a report is only a legend.
+std::vector<std::string> sanitizer_report(const std::string& output) {
+  static const LazyRE2 kStart = {
+      R"((?m)((?:(?:ERROR|WARNING): \w+Sanitizer: |^.*: runtime error: ).*\n(?:(?:.*\n){0,4}?(?: +#\d+ .*\n){1,12})?))"};
+  std::string start;
+  if (!RE2::PartialMatch(output, *kStart, &start)) return {};
+  RE2::GlobalReplace(&start, R"((#\d+) 0x[0-9a-f]+ in | \(BuildId: \w+\))", R"(\1 )");
+  return search::last_lines(start, SIZE_MAX);
+}
+
 }  // namespace
 
 std::string ending_sentence(const SuiteTest& test, const TestEnding& ending) {
@@ -107,6 +117,7 @@ std::string ending_cause(const SuiteTest& test, const TestEnding& ending) {
 
 std::vector<std::string> telling_output(const AloneRun& run) {
   constexpr std::size_t kLines = 6;
+  if (std::vector<std::string> report = sanitizer_report(run.output); !report.empty()) return report;
   if (run.ending.line > 0 && run.ending.how != How::crash) return {};
   std::string output = absl::StrReplaceAll(run.output, {{"\t", "  "}});
   RE2::GlobalReplace(&output, R"((?m)^wavetank: .*\n|^.*/wavetank/\.search/.*\n)", "");

@@ -15,7 +15,8 @@ std::string place_of(const TestEnding& ending);
 // Returns what the failures of one finding share. It has the text of a line instead of its number, so that it
 // survives an edit elsewhere in the file.
 std::string ending_cause(const SuiteTest& test, const TestEnding& ending);
-// Returns the end of the output, unless the framework has said where the test failed.
+// Returns the start of a sanitizer's report. Without one it returns the end of the output, unless the
+// framework has said where the test failed.
 std::vector<std::string> telling_output(const AloneRun& run);
 // Appends the diagnosis of the outcome's recording to its timeline, and gives that recording a lasting place.
 // `passing_run` returns the path of a recording in which the test passes, or nothing. What holds there too is

@@ -54,6 +54,7 @@ class FaultSearch {
   void take_test(const SuiteTest& test, TestFaults faults);
   void warn(const std::string& warning);
   void expand_names();
+  void debug(const search::Plan& plan);
   void describe_coverage();
   void doubt_unjudged_tests();
 
@@ -192,6 +193,12 @@ void FaultSearch::expand_names() {
   }
 }
 
+void FaultSearch::debug(const search::Plan& plan) {
+  if (plan.required() == 1) return runner_.debug(plan.at(0));
+  if (!summary_.findings.empty()) return runner_.debug(summary_.findings.front().trial);
+  warn("--debugger had no effect, because no run has failed. Name one fault after --only.");
+}
+
 void FaultSearch::describe_coverage() {
   std::int64_t fired = 0;
   for (const search::Outcome& outcome : summary_.outcomes)
@@ -253,6 +260,7 @@ std::optional<SearchError> FaultSearch::run() {
     const StatusOr<search::Plan> plan = search::Plan::make(state_.catalogue, without_further_runs);
     if (!plan.ok()) return SearchError{unknown_name, std::string(message_of(plan.status()))};
     search::run_search(*plan, runner_, settings_, state_);
+    if (!settings_.debugger.empty() && !settings_.is_interrupted()) debug(*plan);
   }
   for (search::Finding& finding : summary_.findings) complete_finding(finding, runner_);
   suite_.remove_files();

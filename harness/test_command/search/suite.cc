@@ -204,8 +204,10 @@ void Suite::remove_files() const {
   std::filesystem::remove_all(own_folder(), ignored);
 }
 
-AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan, Trunk* trunk) const {
+AloneRun Suite::run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan, Trunk* trunk,
+                          const std::string& debugger) const {
   TestRun run = run_;
+  run.debugger = debugger;
   run.seed = seed;
   run.folder = own_folder();
   const bool times_exceptions = plan.choice.times_exceptions;

@@ -67,7 +67,8 @@ class Suite {
   bool needs_build_tool() const { return needs_build_tool_; }
 
   // The files of the run stay until this process starts another or calls remove_files().
-  AloneRun run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan, Trunk* trunk = nullptr) const;
+  AloneRun run_alone(const SuiteTest& test, std::uint64_t seed, RunPlan plan, Trunk* trunk = nullptr,
+                     const std::string& debugger = "") const;
   void remove_files() const;
 
  private:

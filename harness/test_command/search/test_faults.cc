@@ -62,9 +62,7 @@ std::vector<Fault> faults_at(const History& history, const Requests& requests,
       kinds.push_back(faults::request_fault(Kind::late_markers, {api}));
   }
   std::vector<Fault> found;
-  for (Fault& kind : kinds) {
-    // An ACK mostly has no response.
-    if (kind.site.api == "ACK") kind = faults::request_fault(kind.kind, kind.site);
+  for (const Fault& kind : kinds) {
     const std::vector<std::size_t>& all = requests.at(kind.site.api);
     for (const std::uint64_t pass : chosen_passes(history, all, spared, is_marked, tests)) {
       Fault& fault = found.emplace_back(kind.at(pass));

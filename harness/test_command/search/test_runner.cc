@@ -64,7 +64,7 @@ void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue
 }
 
 AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& faults, std::uint64_t seed,
-                              Trunk* trunk) const {
+                              Trunk* trunk, const std::string& debugger) const {
   RunPlan plan;
   plan.choice.times_exceptions = target.part.is_marked;
   plan.clusters =
@@ -74,7 +74,7 @@ AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& fa
   plan.limit_ns =
       2 * target.part.duration_ns +
       from_ms(faults::kOutage_ms + faults::kWriteOutage_ms * std::max<std::int64_t>(1, std::ssize(faults)));
-  AloneRun run = suite_.run_alone(*target.test, seed, plan, trunk);
+  AloneRun run = suite_.run_alone(*target.test, seed, plan, trunk, debugger);
   heed_exit_codes(target.part.exit_codes, run);
   // A runner lets a test pass beside its skipped subtests.
   if (run.ending.how == How::passed && run.ending.counts().skipped > target.part.skipped_subtests)
@@ -87,6 +87,12 @@ std::string TestRunner::record_without_faults(const search::Trial& trial) const 
   const Target& target = targets_[targets_by_stem_.at(trial.faults.front().stem)];
   const AloneRun run = run_with(target, {}, run_.seed);
   return run.ending.how == How::passed ? ClusterRun(run.files, target.part.cluster).recording : "";
+}
+
+void TestRunner::debug(const search::Trial& trial) const {
+  settings_.tell("Debugging '" + trial.name() + "'.\n", false);
+  run_with(targets_[targets_by_stem_.at(trial.faults.front().stem)], trial.faults, run_.seed, nullptr,
+           settings_.debugger);
 }
 
 // The jobs share what these runs have shown, so each test pays for them once.
@@ -152,7 +158,7 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
 
 search::Outcome TestRunner::perform(const search::Job& job) {
   // A job that died of its SIGTERM would leave its run to outlive the search.
-  catch_ending_signals(!run_.debugger.empty());
+  catch_ending_signals(!settings_.debugger.empty());
   search::Outcome outcome;
   try {
     outcome = outcome_of(job);

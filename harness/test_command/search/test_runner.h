@@ -15,6 +15,8 @@ class TestRunner final : public search::Runner {
   // Runs the trial's test without faults, and returns the path of its cluster's recording if it passes.
   // See Suite::run_alone().
   std::string record_without_faults(const search::Trial& trial) const;
+  // Runs the trial once more, under Settings::debugger.
+  void debug(const search::Trial& trial) const;
 
   Isolation isolation() const override { return Isolation::process_for_each_job; }
   void release() override { trunk_.end(); }
@@ -27,7 +29,7 @@ class TestRunner final : public search::Runner {
     TestPart part;
   };
   AloneRun run_with(const Target& target, const std::vector<faults::Fault>& faults, std::uint64_t seed,
-                    Trunk* trunk = nullptr) const;
+                    Trunk* trunk = nullptr, const std::string& debugger = "") const;
   search::Outcome outcome_of(const search::Job& job);
   std::optional<std::uint64_t> seed_that_fails_alike(const Target& target, const std::string& cause) const;
 

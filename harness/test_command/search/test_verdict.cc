@@ -33,6 +33,11 @@ oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const se
           oracle::known_defect_in_test(cluster.history, search::facts_of(fired), how == How::hang);
       !defect.empty())
     return verdict(not_judged, "the test met a documented defect: " + defect, defect);
+  if (const std::string loss = oracle::describe_committed_loss(cluster.history); !loss.empty()) {
+    oracle::Verdict lost = verdict(test_fails, ending_cause(test, run.ending));
+    lost.sentence += " " + loss;
+    return lost;
+  }
   if (how == How::exception && !(part.is_marked && cluster.has_read_result(run.ending)))
     return verdict(surfaced, "an exception ended the test before any assertion had failed");
   if (how == How::assertion && !part.is_marked) {

@@ -37,7 +37,7 @@ class Frameworks(unittest.TestCase):
                 with self.subTest(program=program, name=name):
                     text = " ".join(self.run_case(program, name).split())
                     self.assertEqual(len(re.findall(r"assertion at with_\w+\.cc:\d+ ", text)), 1, text)
-                    self.assertIn("(seed 1: forgets the order, occurrence 1)", text)
+                    self.assertIn("(seed 1: forgets the order #1)", text)
                     # Catch2 prints the expression itself, too, and may wrap a line inside it.
                     times = text.replace(" ", "").count("stored_orders(run)")
                     self.assertEqual(times, 1 if program == GTEST else 2, text)

@@ -281,7 +281,8 @@ std::vector<sim::Fault> draw_outages(std::uint64_t seed) {
   for (const calls::CallRow& row : calls::kCalls) {
     const auto kind = calls::kOutages.at(random.below(calls::kOutages.size()));
     if (calls::can_have(row, kind) && random.below(3) == 0)
-      outages.push_back({calls::call_fault(kind, row).stem, "", 1 + random.below(3)});
+      outages.push_back(
+          {.point = calls::call_fault(kind, row).stem, .nth = 1 + random.below(3), .is_drawn = true});
   }
   return outages;
 }

@@ -49,8 +49,8 @@ TEST_CASE("A failing list of faults shrinks to the earliest faults that matter")
     if (drawn.value().size() < 3 || !fails(drawn.value())) continue;
     const std::vector<sim::Fault> smallest = rc::shrinkable::findLocalMin(drawn, fails).first;
     CHECK(smallest.size() == 2);
-    CHECK_THAT(rc::toString(smallest), Catch::Contains(R"({.point = "loses the original", .nth = 1})") &&
-                                           Catch::Contains(R"({.point = "loses the copy", .nth = 1})"));
+    CHECK_THAT(rc::toString(smallest), Catch::Contains(R"({"loses the original #1"})") &&
+                                           Catch::Contains(R"({"loses the copy #1"})"));
     return;
   }
   FAIL("No list had both faults.");

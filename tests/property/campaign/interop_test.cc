@@ -35,9 +35,11 @@ std::vector<sim::Record> read_topic(sim::Run& run, Reader& reader) {
 
 void orders_cross_protocols(sim::Run& run) {
   run.cluster().create_topic("orders");
-  const sim::OutgoingRecord stale{"stale order", "customer 1"};
-  const sim::OutgoingRecord online{"online order", "customer 2", {{"origin", "web shop"}}};
-  const sim::OutgoingRecord local{"local order", "customer 3", {{"origin", "till 7"}}};
+  const sim::OutgoingRecord stale{.value = "stale order", .key = "customer 1"};
+  const sim::OutgoingRecord online{
+      .value = "online order", .key = "customer 2", .headers = {{"origin", "web shop"}}};
+  const sim::OutgoingRecord local{
+      .value = "local order", .key = "customer 3", .headers = {{"origin", "till 7"}}};
 
   sim::Producer zombie(run, "shop");
   const bool zombie_wrote = zombie.begin() && zombie.send_record("orders", stale);

@@ -70,7 +70,8 @@ TEST_CASE("a peer is unavailable, late or down, and keeps its data") {
       sim::Process::settle(run);
       text = caller.output() + peers.check(http_call("GET"));
     };
-    const sim::Result result = small_campaign().run_with(program, {{"caller: " + fault, "", 1}});
+    const sim::Result result =
+        small_campaign().run_with(program, {{.point = "caller: " + fault, .is_drawn = true}});
     INFO(result.report());
     CHECK(result.ok());
     return text;

@@ -59,8 +59,7 @@ TEST_CASE("A function that takes a failed commit for an abort fails, after all o
   const sim::Failure& failure = result.failures.front();
   CHECK(failure.check == "booked.twice");
   CHECK(failure.injected == std::vector{lost_commit()});
-  CHECK_THAT(failure.repeat,
-             Catch::Contains(R"({{.point = "outage: lose responses to Producer::commit", .nth = 1}})"));
+  CHECK_THAT(failure.repeat, Catch::Contains(R"({{"outage: lose responses to Producer::commit #1"}})"));
   CHECK(call_in(result, "commit").runs.at(Outcome::failure_with_effect) == 1);
 
   campaign.without.emplace_back(GENERATE("outages", "outage:"));
@@ -126,7 +125,7 @@ TEST_CASE("An outage ends with its call, and strikes neither after heal nor with
       },
       {lost, lost_commit()});
   INFO(spared.report());
-  CHECK(spared.ok());
+  CHECK(spared.failures.at(0).check == "inconclusive");
   CHECK(spared.unreached == std::vector{lost, lost_commit()});
 }
 
@@ -142,7 +141,7 @@ TEST_CASE("The timeline of a failure has the outage, and what each call has retu
   const sim::Failure& failure = result.failures.at(0);
   std::filesystem::remove(failure.recording);
   CHECK_THAT(failure.timeline, Catch::Contains("polls: tea, jam"));
-  CHECK_THAT(failure.timeline, Catch::Contains("outage: lose responses to Consumer::commit, occurrence 1"));
+  CHECK_THAT(failure.timeline, Catch::Contains("outage: lose responses to Consumer::commit #1"));
   CHECK_THAT(failure.timeline, Catch::Contains("commits its offsets: REQUEST_TIMED_OUT"));
   CHECK_THAT(failure.timeline, Catch::Contains("the outage ends, after "));
   CHECK(std::ranges::count(failure.timeline, '\n') < 50);

@@ -36,11 +36,12 @@ void reject_fetches(sim::Run& run, const std::string& topic) {
 TEST_CASE("Keys, values and headers of a simulated client keep their bytes") {
   check_clients([](sim::Run& run) {
     const std::string bytes("\xff\0\x80", 3);
-    const sim::OutgoingRecord binary{bytes, bytes, {{"hop", "a"}, {"hop", bytes}, {"none"}, {"empty", ""}}};
+    const sim::OutgoingRecord binary{
+        .value = bytes, .key = bytes, .headers = {{"hop", "a"}, {"hop", bytes}, {"none"}, {"empty", ""}}};
     sim::Producer shop(run);
     CHECK(shop.send_record("orders", binary) == 0);
     CHECK(shop.send("orders", "100% wool") == 1);
-    run.cluster().write("orders", {{std::nullopt, ""}});
+    run.cluster().write("orders", {{.key = ""}});
     sim::Consumer billing(run, "billing", {"orders"});
     sim::ShareConsumer packing(run, "packing", {"orders"});
     for (const auto& records : {billing.poll(), packing.poll(), run.records("orders")}) {
@@ -49,12 +50,13 @@ TEST_CASE("Keys, values and headers of a simulated client keep their bytes") {
       CHECK(records[0].value == bytes);
       CHECK(records[0].headers == binary.headers);
       CHECK(records[1].value == "100% wool");
-      CHECK_FALSE(records[1].has_key);
-      CHECK(records[2].has_key);
-      CHECK_FALSE(records[2].has_value);
+      CHECK_FALSE(records[1].key.has_value());
+      CHECK(records[2].key.has_value());
+      CHECK_FALSE(records[2].value.has_value());
       CHECK(records[2].topic == "orders");
     }
-    CHECK(wt::test::stringify(run.records("orders")[1]) == R"({orders-0, offset 1, value "100% wool"})");
+    CHECK(wt::test::stringify(run.records("orders")[1])
+              .starts_with(R"({partition: 0, offset: 1, key: null, value: "100% wool")"));
   });
 }
 
@@ -63,8 +65,9 @@ TEST_CASE("A key chooses the partition that Cluster::write gives it") {
     run.cluster().create_topic("wide", {7});
     sim::Producer shop(run);
     for (const char* const key : {"a", "customer 1", "customer 2"}) {
-      const wavetank::TopicRecord written = run.cluster().write("wide", {{"first", key}}).front();
-      CHECK(shop.send_record("wide", {"second", key}) == written.offset + 1);
+      const wavetank::TopicRecord written =
+          run.cluster().write("wide", {{.value = "first", .key = key}}).front();
+      CHECK(shop.send_record("wide", {.value = "second", .key = key}) == written.offset + 1);
       CHECK(run.cluster().records("wide", written.partition).back().value == "second");
     }
   });
@@ -122,13 +125,14 @@ TEST_CASE("A share consumer gets a released record again, and no other") {
 TEST_CASE("Pulsar's clients of a campaign fence, abort and acknowledge") {
   check_clients([](sim::Run& run) {
     sim::PulsarProducer old(run, "orders", {"Exclusive"});
-    CHECK(old.send_record({"order 1", "customer", {{"origin", "till"}}}) == 0);
+    CHECK(old.send_record({.value = "order 1", .key = "customer", .headers = {{"origin", "till"}}}) == 0);
     sim::PulsarProducer till(run, "orders", {"ExclusiveWithFencing", true});
     CHECK_FALSE(old.send("stale").has_value());
     CHECK(old.error() == "ProducerFenced");
     CHECK((till.begin() && till.send("aborted") && till.abort()));
     CHECK((till.begin() && till.send("order 2") && till.commit()));
-    CHECK_THROWS_WITH(till.send_record({"order", {}, {{"origin"}}}), Catch::Contains("must be text"));
+    CHECK_THROWS_WITH(till.send_record({.value = "order", .headers = {{"origin"}}}),
+                      Catch::Contains("must be text"));
 
     sim::PulsarConsumer audit(run, "orders", "audit", {"Shared"});
     CHECK(sim::PulsarConsumer(run, "orders", "audit").error() == "ConsumerBusy");

@@ -102,11 +102,9 @@ TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
   REQUIRE(result.failures.size() == 1);
   const sim::Failure& failure = result.failures.front();
   CHECK(failure.injected == std::vector{refused_send(2), forgetting()});
-  CHECK(failure.repeat ==
-        R"(campaign.cluster.seed = 1; const auto result = campaign.run_with(program, )"
-        R"({{.point = "kafka.request.received", .action = "answer", .nth = 2, .api = "Produce", )"
-        R"(.error = "UNKNOWN_SERVER_ERROR"}, {.point = "forgets \"it\"", .nth = 1}});)");
-  const std::size_t own_fault = failure.timeline.find("forgets \"it\", occurrence 1");
+  CHECK(failure.repeat == R"(campaign.cluster.seed = 1; const auto result = campaign.run_with(program, )"
+                          R"({{"refuse Produce #2"}, {"forgets \"it\" #1"}});)");
+  const std::size_t own_fault = failure.timeline.find("forgets \"it\" #1");
   CHECK(failure.timeline.find("sends order 1") < own_fault);
   CHECK(own_fault < failure.timeline.find("sends order 2"));
   const wavetank::Replay replay = wavetank::replay_file(failure.recording);
@@ -178,19 +176,17 @@ TEST_CASE("A fault of the cluster is unreached unless its rule has fired, howeve
     if (ending == "removes the rules") run.cluster().remove_rules();
     run.expect(ending != "fails", "planted");
   };
-  const std::vector unreached =
-      ending == "removes the rules" ? std::vector<sim::Fault>() : std::vector{refused_send(9)};
-  CHECK(campaign.run_with(program, {refused_send(1), refused_send(9)}).unreached == unreached);
+  CHECK(campaign.run_with(program, {refused_send(1), refused_send(9)}).unreached ==
+        std::vector{refused_send(9)});
 }
 
-TEST_CASE("A campaign that has no fault to try says so") {
-  sim::Campaign campaign;
+TEST_CASE("A campaign that has no fault to try is inconclusive") {
+  const sim::Campaign campaign;
   const auto does_nothing = [](sim::Run&) {};
-  CHECK(campaign.run(does_nothing).report() ==
-        "1 run, 0 kinds of failure\nNote: No record was written by a client, so nothing was shown about "
-        "writes.\n");
-  campaign.cluster.strict = true;
-  CHECK_THROWS_WITH(campaign.run(does_nothing), Catch::Contains("tries no fault"));
+  const sim::Result result = campaign.run(does_nothing);
+  CHECK(result.failures.at(0).check == "inconclusive");
+  CHECK_THAT(result.report(), Catch::Contains("has no fault to try"));
+  CHECK_THROWS_WITH(campaign.faults(does_nothing), Catch::Contains("has no fault to try"));
 }
 
 TEST_CASE("A strict campaign accepts neither a misspelt fault nor a rule without an action") {
@@ -198,12 +194,12 @@ TEST_CASE("A strict campaign accepts neither a misspelt fault nor a rule without
   campaign.explain = false;
   const auto forgets_action = [](sim::Run& run) { (void)run.cluster().on("kafka.request.received"); };
   CHECK(campaign.run_with(forgets_action, {}).ok());
-  CHECK(campaign.run_with(send_few_orders, {{"forgts", "", 1}}).ok());
+  CHECK(campaign.run_with(send_few_orders, {refused_send(1), {"forgts", "", 1}}).ok());
   campaign.cluster.strict = true;
   const sim::Result result = campaign.run_with(forgets_action, {});
   REQUIRE(result.failures.size() == 1);
   CHECK(result.failures.front().check == "strict");
   CHECK_THROWS_WITH(campaign.run_with(send_few_orders, {{"forgts", "", 1}}), Catch::Contains("'forgts'"));
   REQUIRE_FALSE(campaign.faults(send_few_orders).empty());
-  CHECK(campaign.run_with(send_few_orders, {forgetting()}).ok());
+  CHECK(campaign.run_with(send_few_orders, {refused_send(9), forgetting()}).unreached.size() == 2);
 }

@@ -274,11 +274,14 @@ TEST_CASE("no forged response fails a campaign that asserts nothing", "[long]") 
   CHECK(check_of(sim::Campaign{.explain = false}.run_with(program, {})).empty());
 }
 
-TEST_CASE("a campaign says that no real client can connect, and that no record was written") {
-  const sim::Result empty =
+TEST_CASE("a campaign says that real clients need the scheduler, and that no record was written") {
+  const sim::Result refused =
       sim::Campaign().run_with([](sim::Run& run) { (void)run.cluster().client_config(); }, {});
-  CHECK(empty.ok());
-  CHECK_THAT(empty.report(), Catch::Contains("has no sockets") && Catch::Contains("No record was written"));
+  CHECK(check_of(refused) == "no.scheduler");
+  CHECK_THAT(refused.report(),
+             Catch::Contains("wavetank::scheduler") && Catch::Contains("'wavetank test -- "));
+  CHECK_THAT(sim::Campaign().run_with([](sim::Run&) {}, {}).report(),
+             Catch::Contains("No record was written"));
   const auto writes = [](sim::Run& run) { sim::Producer(run).send("orders", "tea"); };
   CHECK(sim::Campaign{.without = {"cluster:"}}.run(writes).notes.empty());
 }

@@ -128,7 +128,7 @@ TEST_CASE("Each single fault has a run, and one can be looked at alone", "[merge
   CHECK(result.runs > 50);
   REQUIRE(result.failures.size() == 1);
   CHECK(result.failures.front().times == 1);
-  CHECK(result.report().find("dies in the middle, occurrence 1") != std::string::npos);
+  CHECK(result.report().find("dies in the middle #1") != std::string::npos);
 
   campaign.only = result.failures.front().run;
   const sim::Result again = campaign.run(program);

@@ -141,12 +141,17 @@ TEST_CASE("records are written and read to the end without a client, whatever th
   options.topics["orders"] = {2};
   wavetank::Cluster sim(options);
   const std::string bytes("\xff\0\x80", 3);
-  const auto written =
-      sim.write("orders", {{bytes, "key", {{"trace", "7"}, {"none", std::nullopt}}, 1, 1234}});
+  const auto written = sim.write("orders", {{.value = bytes,
+                                             .key = "key",
+                                             .headers = {{"trace", "7"}, {"none", std::nullopt}},
+                                             .partition = 1,
+                                             .timestamp_ms = 1234}});
   CHECK(written.at(0).offset == 0);
-  sim.write("orders", std::vector<wavetank::TopicRecord>(6000, {std::nullopt, "gone", {}, 0}));
-  CHECK(sim.write("orders", std::vector<wavetank::TopicRecord>(6000, {"", "empty", {}, 0})).back().offset ==
-        11'999);
+  sim.write("orders", std::vector<wavetank::TopicRecord>(6000, {.key = "gone", .partition = 0}));
+  CHECK(sim.write("orders",
+                  std::vector<wavetank::TopicRecord>(6000, {.value = "", .key = "empty", .partition = 0}))
+            .back()
+            .offset == 11'999);
 
   const int leader = sim.crash_leader("orders", 1);
   CHECK(sim.broker_status(leader) == wavetank::BrokerStatus::down);

@@ -126,17 +126,23 @@ TEST_CASE("topics and records have short forms, and the long ones keep their mea
   cluster.write("orders", {"d"});
   cluster.write("orders", std::string("e\0f", 3));
   cluster.write("orders", std::vector<std::string>{"g"});
-  cluster.write("orders", {{"value", "key"}});
-  const wavetank::TopicRecord full{"h", "key", {{"via", "shop"}}};
+  cluster.write("orders", {{.value = "value", .key = "key"}});
+  const wavetank::TopicRecord full{.value = "h", .key = "key", .headers = {{"via", "shop"}}};
   cluster.write("orders", full);
   const Records read = cluster.records("orders");
-  CHECK(read ==
-        Records{{"a"}, {"b"}, {"cc"}, {"d"}, {std::string("e\0f", 3)}, {"g"}, {"value", "key"}, full});
-  CHECK(read.back() != wavetank::TopicRecord{"h", "key"});
+  CHECK(read == Records{{"a"},
+                        {"b"},
+                        {"cc"},
+                        {"d"},
+                        {std::string("e\0f", 3)},
+                        {"g"},
+                        {.value = "value", .key = "key"},
+                        full});
+  CHECK(read.back() != wavetank::TopicRecord{.value = "h", .key = "key"});
   CHECK(cluster.write("wide", {read.begin(), read.end()}) == read);
   CHECK(cluster.write("wide", {3, full}) == Records(3, full));
   CHECK(cluster.write("wide", {}).empty());
-  CHECK(read.front() != wavetank::TopicRecord{"a", ""});
+  CHECK(read.front() != wavetank::TopicRecord{.value = "a", .key = ""});
   CHECK(read.front() != read[1]);
 }
 
@@ -171,8 +177,6 @@ TEST_CASE("errors keep their codes, and missing addresses are explained") {
     CHECK(error_of([&] { run.records("none"); }).code() == wavetank::ErrorCode::not_found);
     CHECK(error_of([&] { run.cluster().crash_leader("none"); }).code() == wavetank::ErrorCode::not_found);
     CHECK(has(error_of([&] { run.cluster().page_url(); }).what(), "campaign"));
-    CHECK((run.cluster().pulsar_url() + run.cluster().admin_url() + run.cluster().registry_url()).empty());
-    CHECK(run.cluster().warnings().size() == 3);
   });
   const wavetank::Cluster replicated({.log_kind = wavetank::LogKind::replicated});
   CHECK(replicated.pulsar_url().empty());

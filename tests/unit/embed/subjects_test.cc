@@ -85,7 +85,7 @@ TEST_CASE("simulated clients work in a cluster with any clock, and their run rep
   CHECK_FALSE(zombie.commit());
   CHECK(zombie.error() == "PRODUCER_FENCED");
   REQUIRE((shop.begin() && shop.send_record("t", {.value = "a", .key = "k"}) && shop.commit()));
-  const std::vector<ws::Record> wanted{{.key = "k", .value = "a"}};
+  const std::vector<ws::Record> wanted{{.value = "a", .key = "k"}};
   CHECK(ws::Consumer(*tank, "g", {"t"}).poll() == wanted);
   CHECK(ws::PulsarConsumer(*tank, "t", "s").poll() == wanted);
   CHECK(ws::ShareConsumer(*tank, "q", {"t"}).poll() == wanted);

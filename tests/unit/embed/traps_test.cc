@@ -56,29 +56,30 @@ TEST_CASE("repeated, binary and null headers survive writing and reading") {
   const std::string bytes("\xff\0", 2);
   const Headers headers{{"via", "b"}, {"id", bytes}, {"via", "a"}, {"none"}, {"empty", ""}};
   wavetank::TopicRecord record{"a"};
-  record.header_list = headers;
-  sim.write("orders", {record, {"b", std::nullopt, {{"id", bytes}}}});
+  record.headers = headers;
+  sim.write("orders", {record, {.value = "b", .headers = {{"id", bytes}}}});
   const std::vector<wavetank::TopicRecord> read = sim.records("orders");
-  CHECK(read.at(0).header_list == headers);
+  CHECK(read.at(0).headers == headers);
   CHECK(read.at(0).headers.at("via") == "a");
-  CHECK(read.at(0).headers.at("id_base64") == "/wA=");
-  CHECK(read.at(1).header_list == Headers{{"id", bytes}});
+  CHECK(read.at(0).headers.at("id") == bytes);
+  CHECK(read.at(1).headers == Headers{{"id", bytes}});
 
   const auto written_again = [&](const std::function<void(wavetank::TopicRecord&)>& change) {
     wavetank::TopicRecord copy = read.at(0);
     change(copy);
-    return sim.records("orders", 0, sim.write("orders", {copy}).at(0).offset).at(0).header_list;
+    return sim.records("orders", 0, sim.write("orders", {copy}).at(0).offset).at(0).headers;
   };
   CHECK(written_again([](auto&) {}) == headers);
   CHECK(written_again([](auto& copy) { copy.headers.clear(); }).empty());
-  CHECK(written_again([](auto& copy) { copy.header_list = {{"new", "1"}}; }) == Headers{{"new", "1"}});
+  CHECK(written_again([](auto& copy) { copy.headers = {{"new", "1"}}; }) == Headers{{"new", "1"}});
   CHECK(written_again([](auto& copy) { copy.headers["via"] = "c"; }) ==
-        Headers{{"id", bytes}, {"none"}, {"empty", ""}, {"via", "c"}});
+        Headers{{"via", "b"}, {"id", bytes}, {"via", "c"}, {"none"}, {"empty", ""}});
 
   CHECK_THAT(sim.execute(R"({"do":"write_records","topic":"orders",
                              "records":[{"headers":{"a":"1"},"header_list":[{"name":"b"}]}]})"),
              Catch::Contains("exclude each other"));
-  CHECK_THROWS_WITH(sim.write("orders", {{"a", "k", {{bytes, "1"}}}}), Catch::Contains("must be UTF-8"));
+  CHECK_THROWS_WITH(sim.write("orders", {{.value = "a", .headers = {{bytes, "1"}}}}),
+                    Catch::Contains("must be UTF-8"));
   CHECK(sim.write("orders", {}).empty());
   CHECK(control_code_of([&] { sim.write("unknown", {}); }) == "not_found");
 }
@@ -99,7 +100,7 @@ TEST_CASE("the lag of a group is unknown while a partition that it reads has no 
   wavetank::Cluster sim(with_orders(3, 1));
   const wavetank::api::Client api(sim);
   CHECK(seen_lag(sim, "readers") == wavetank::Group::kUnknownLag);
-  sim.write("orders", {{"a", std::nullopt, {}, 0}});
+  sim.write("orders", {{.value = "a", .partition = 0}});
   run_json(sim, R"({"do":"add_client","name":"c","kafka_consumer":{"group":"readers","topics":["orders"]}})");
   run_json(sim, R"({"do":"poll","client":"c"})");
   CHECK(sim.group("readers").lag() == 1);
@@ -141,7 +142,7 @@ TEST_CASE("the backlog of a subscription is unknown until it exists, and while a
   run_json(sim,
            R"({"do":"add_client","name":"c","pulsar_consumer":{"topic":"orders","subscription":"mail"}})");
   run_json(sim, R"({"do":"poll","client":"c"})");
-  sim.write("orders", {{"a", std::nullopt, {}, 0}});
+  sim.write("orders", {{.value = "a", .partition = 0}});
   CHECK(seen(sim, backlog) == 1);
   sim.crash_leader("orders", 0);
   CHECK(seen(sim, backlog) == wavetank::Subscription::kUnknownBacklog);
@@ -231,10 +232,10 @@ TEST_CASE("values print themselves") {
   CHECK(stringify(sim.finding()) == "no finding");
   CHECK_THAT(stringify(sim.partition("orders")),
              Catch::StartsWith(R"({topic: "orders", partition: 0, leader: )"));
-  sim.write("orders", {{"Zoë\n\xff\\", std::nullopt, {{"h", "1"}}, 0, 7}});
+  sim.write("orders", {{.value = "Zoë\n\xff\\", .headers = {{"h", "1"}}, .partition = 0, .timestamp_ms = 7}});
   CHECK(stringify(sim.records("orders")) ==
         R"({ {partition: 0, offset: 0, key: null, value: "Zoë\n\xff\\", timestamp_ms: 7, )"
-        R"(header_list: [{name: "h", value: "1"}]} })");
+        R"(headers: [{name: "h", value: "1"}]} })");
   CHECK_THAT(stringify(wavetank::TopicRecord{std::string(1000, 'x')}),
              Catch::EndsWith(R"(x …" (1000 bytes)})"));
   CHECK(stringify(wavetank::api::RecordPosition{1, 2}) == R"({"partition":1,"offset":2})");

@@ -107,8 +107,10 @@ TEST_CASE("a value that does not decode keeps its bytes and gets the reason") {
   CHECK_THAT(orders.write_and_read({"text"}).value_error,
              Contains("although the subject orders-value exists"));
   CHECK(orders.write_and_read({}).value_error.empty());
-  CHECK(orders.write_and_read({"\2", "key", {{"__value_schema_id", cut_short.substr(0, 5)}}}).value_json ==
-        R"({"id":1})");
+  CHECK(orders
+            .write_and_read(
+                {.value = "\2", .key = "key", .headers = {{"__value_schema_id", cut_short.substr(0, 5)}}})
+            .value_json == R"({"id":1})");
   orders.sim.write("plain", {{unknown}});
   CHECK(orders.sim.records("plain").at(0).value_error.empty());
 }

@@ -30,6 +30,12 @@ void note_for_failed_test_run(const std::string& /*text*/) {}
 const PauseLink* pauses_of_test_run() {
   return nullptr;
 }
+const RunLink* run_link() {
+  return nullptr;
+}
+std::string start_test_run(const std::string& /*program*/, char** /*arguments*/) {
+  return "";
+}
 void count_in_test_run(int /*clusters*/, int /*requests*/) {}
 
 std::size_t usable_cores(const std::string& /*root*/) {

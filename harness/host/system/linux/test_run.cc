@@ -4,6 +4,12 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <vector>
+
 namespace wt::harness {
 
 namespace {
@@ -48,6 +54,26 @@ void note_for_failed_test_run(const std::string& text) {
 const PauseLink* pauses_of_test_run() {
   void* const function = is_in_test_run() ? ::dlsym(RTLD_DEFAULT, WT_TEST_PAUSES_FUNCTION) : nullptr;
   return function == nullptr ? nullptr : reinterpret_cast<const PauseLink* (*)()>(function)();
+}
+
+const RunLink* run_link() {
+  static void* const function = is_in_test_run() ? ::dlsym(RTLD_DEFAULT, WT_TEST_RUN_FUNCTION) : nullptr;
+  return function == nullptr ? nullptr : reinterpret_cast<const RunLink* (*)()>(function)();
+}
+
+std::string start_test_run(const std::string& program, char** arguments) {
+  const std::string own = std::filesystem::read_symlink("/proc/self/exe");
+  std::ifstream status("/proc/self/status");
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("TracerPid:") && line != "TracerPid:\t0")
+      return "a debugger would lose the program. Run: wavetank test --debugger gdb -- " + own;
+  }
+  std::vector<const char*> words = {program.c_str(), "test", "--", own.c_str()};
+  while (*++arguments != nullptr) words.push_back(*arguments);
+  words.push_back(nullptr);
+  ::execvp(program.c_str(), const_cast<char* const*>(words.data()));
+  return "the program '" + program + "' cannot start: " + std::strerror(errno) +
+         ". Install it on PATH, or name it in WAVETANK_PROGRAM.";
 }
 
 void mark_cluster_thread() {
