@@ -26,7 +26,8 @@ int main() {
     sim::Producer successor(run, "shop");
     if (wrote && successor.begin()) run.expect(!zombie.commit(), "zombie.committed");
     run.heal();
-    sim::PulsarConsumer(run, "orders", "audit").poll();
+    sim::Consumer audit(run, "audit", {"orders"});
+    run.expect(audit.poll().empty(), "zombie.visible");
   });
   std::printf("%llu", static_cast<unsigned long long>(result.runs));
   return result.ok() ? 0 : 1;

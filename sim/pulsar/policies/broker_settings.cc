@@ -8,6 +8,7 @@
 #include "absl/strings/match.h"
 #include "sim/controller/policies.h"
 #include "sim/kernel/finding.h"
+#include "sim/kernel/lookup_map.h"
 #include "sim/pulsar/topics/names.h"
 
 namespace wt::pulsar {
@@ -67,12 +68,12 @@ std::span<const SettingDef> setting_defs() {
 
 const SettingDef* find_setting(std::string_view name) {
   static const auto by_name = [] {
-    std::map<std::string_view, const SettingDef*> all;
-    for (const SettingDef& def : kSettings) all[def.name] = &def;
+    LookupMap<std::string_view, const SettingDef*> all;
+    for (const SettingDef& def : kSettings) all.insert(def.name, &def);
     return all;
   }();
-  const auto found = by_name.find(name);
-  return found == by_name.end() ? nullptr : found->second;
+  const SettingDef* const* const found = by_name.find(name);
+  return found == nullptr ? nullptr : *found;
 }
 
 std::optional<std::string> setting_error(const SettingDef& def, std::string_view value) {
