@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from rules.cpp_text import Source
 
 # harness/CMakeLists.txt builds these only for Linux.
-LINUX_ONLY = re.compile(r"harness/((process/(supervisor|shim)|campaign/process_api|embed/agent|frozen|test_command|"
+LINUX_ONLY = re.compile(r"harness/((process/(supervisor|shim)|campaign/process_api|embed/agent|test_command|"
                         r"cli/(launch|linux)|host/system/linux)/|"
-                        r"cli/program/(portable/|small_objects\.cc)|embed/api/former_soname\.c)")
+                        r"cli/program/(portable/|small_objects\.cc))")
 ONE_SYSTEM = re.compile(r"harness/host/system/\w+/")
 # Any other header in angle brackets that ends in .h is one of the system.
 LIBRARY_HEADER = re.compile(r"(absl|google|openssl|re2|wavetank)/.*|(lz4\w*|snappy|xxhash|zlib|zstd)\.h")
