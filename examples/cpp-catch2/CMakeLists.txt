@@ -28,6 +28,11 @@ add_test(NAME shop COMMAND wavetank::program test -- $<TARGET_FILE:shop_test>)
 add_test(NAME faults COMMAND wavetank::program test --faults -- $<TARGET_FILE:shop_test> "A sale*")
 
 find_package(rapidcheck REQUIRED)
+add_executable(campaign_test campaign_test.cc)
+target_link_libraries(campaign_test PRIVATE clients rapidcheck wavetank::scheduler Catch2::Catch2WithMain)
+include(Catch)
+catch_discover_tests(campaign_test)
+
 find_path(BOOST_HEADERS boost/asio.hpp REQUIRED)
 add_executable(timing_test race_test.cc timer_test.cc)
 target_include_directories(timing_test SYSTEM PRIVATE ${BOOST_HEADERS})

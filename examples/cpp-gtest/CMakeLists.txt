@@ -32,3 +32,8 @@ add_test(NAME shop COMMAND wavetank::program test -- $<TARGET_FILE:shop_test> --
 # A campaign puts its processes into a simulation of its own.
 add_test(NAME checkout COMMAND shop_test --gtest_filter=Checkout.*)
 add_test(NAME faults COMMAND wavetank::program test --faults -- $<TARGET_FILE:shop_test> --gtest_filter=*.ASale*)
+
+add_executable(campaign_test campaign_test.cc)
+target_link_libraries(campaign_test PRIVATE clients wavetank::scheduler GTest::gtest_main)
+include(GoogleTest)
+gtest_discover_tests(campaign_test)

@@ -23,7 +23,6 @@ TEST_CASE("A scenario changes the format of a topic that has records", "[replay]
   CHECK(result.ok());
 }
 
-// sample: drawn_input
 using Orders = std::vector<std::pair<std::string, std::string>>;  // keys and values
 
 static auto kafka_to_pulsar(const std::string& format, const Orders& orders) {
@@ -59,4 +58,3 @@ TEST_CASE("Pulsar gets any Kafka records in any entry format", "[campaign]") {
     if (!result.ok()) RC_FAIL(result.report());
   }));
 }
-// end of sample

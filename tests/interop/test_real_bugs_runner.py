@@ -61,7 +61,7 @@ class Runner(unittest.TestCase):
         for entry in known:
             [row] = [line for line in page.splitlines() if str(entry.path.relative_to(ROOT)) in line]
             self.assertIn(f"| {' | '.join(entry.expected())} |", row)
-            self.assertIn(f"({entry.report})", row)
+            self.assertIn("| None." if entry.report == "none" else f"({entry.report})", row)
         explained = sum(not entry.is_explained_in("") for entry in known)
         self.assertIn(f"names the problem in {explained} of the {len(known)} entries", page)
 

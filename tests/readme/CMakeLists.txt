@@ -1,8 +1,15 @@
 # The C++ samples of the manual, which `./dev generate` copies from these sources. `./dev package --check` builds the
 # first test once more against the installed library.
 if(TARGET wt_embed AND TARGET PkgConfig::rdkafka)
-  add_executable(readme_samples campaign_test.cc features_test.cc fencing_test.cc orders_test.cc)
+  add_executable(readme_samples features_test.cc fencing_test.cc orders_test.cc)
   target_link_libraries(readme_samples PRIVATE wt_embed wt_catch PkgConfig::rdkafka)
   add_test(NAME readme.samples COMMAND readme_samples)
   set_tests_properties(readme.samples PROPERTIES LABELS "readme;pages;needs:readme_samples" TIMEOUT 900)
+endif()
+pkg_check_modules(rdkafka_cpp IMPORTED_TARGET rdkafka++)
+if(TARGET wt_shim AND TARGET PkgConfig::rdkafka_cpp)
+  add_executable(readme_campaign campaign_test.cc)
+  target_link_libraries(readme_campaign PRIVATE wavetank::scheduler wt_catch PkgConfig::rdkafka_cpp rapidcheck)
+  wt_catch_test(readme.campaign "readme;pages" 900 readme_campaign)
+  set_tests_properties(readme.campaign PROPERTIES ENVIRONMENT WAVETANK_PROGRAM=$<TARGET_FILE:wavetank>)
 endif()

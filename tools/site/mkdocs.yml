@@ -66,7 +66,8 @@ nav:
       - Convert and shrink: replay/convert.md
       - Load and dump: replay/data.md
   - Fault campaigns:
-      - Catch2 with RapidCheck: campaigns/campaigns.md
+      - Your own class: campaigns/campaigns.md
+      - Keep and debug a failure: campaigns/failures.md
       - Your own program: campaigns/processes.md
       - Fuzzing: campaigns/fuzzing.md
   - More ways to test:
