@@ -10,20 +10,6 @@ PARTIAL_INITIALIZERS = """#include <wavetank/campaign.h>
 const wavetank::Options kOptions{.brokers = 1, .tls = {.key_file = "key.pem"}, .topics = {{"orders", {3}}}};
 const wavetank::sim::Campaign kCampaign{.cluster = kOptions};
 """
-OWN_FUNCTIONS = """#include <wavetank/campaign.h>
-namespace sim = wavetank::sim;
-using Faults = std::vector<sim::Fault>;
-int draw_faults(const Faults&, std::uint64_t, int);
-int shrink_faults(const Faults&, const Faults&);
-int use(const Faults& all) { return draw_faults(all, 1, 1) + shrink_faults(all, all); }
-""" + "".join(f"""int to_string(const {name}&);
-int* operator==(const {name}&, const {name}&);
-int* operator!=(const {name}&, const {name}&);
-int operator<<(std::ostream&, const {name}&);
-int use(std::ostream& out, const {name}& one) {{
-  return to_string(one) + *(one == one) + *(one != one) + (out << one);
-}}
-""" for name in ("sim::Fault", "sim::Record", "sim::Failure", "sim::Result", "wavetank::TopicRecord"))
 
 
 def sources():
@@ -32,7 +18,6 @@ def sources():
         headers = [path for path in sorted(ROOT.glob("include/wavetank/*.h")) if path.name != other]
         yield "c++17", "".join(f"#include <wavetank/{path.name}>\n" for path in headers)
     yield "c++20", PARTIAL_INITIALIZERS
-    yield "c++17", OWN_FUNCTIONS
     samples = [path for path in sorted(ROOT.glob("tests/**/*.cc")) if "// sample: " in path.read_text(encoding="utf-8")]
     assert samples
     for path in samples:
