@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wavetank VERSION 0.10.0 LANGUAGES C CXX
         DESCRIPTION "A deterministic Kafka and Pulsar cluster in one process")
 
@@ -25,6 +25,7 @@ if((WT_TESTS OR WT_BENCHES) AND NOT WT_PROGRAM)
   message(FATAL_ERROR "The tests and benches need the program: set WT_PROGRAM=ON, or WT_TESTS=OFF and WT_BENCHES=OFF.")
 endif()
 
+set(Python3_FIND_UNVERSIONED_NAMES FIRST)  # The python3 on PATH follows .python-version, and the newest does not.
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 if(EMSCRIPTEN OR WT_LIBRARY_SOURCES)
   include(vendored/Libraries)

@@ -3,10 +3,10 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gcc >=12
-  - gxx >=12
+  - gcc >=16
+  - gxx >=16
   - binutils
-  - cmake >=3.25
+  - cmake >=4.4
   - ninja
   - make
   - pkg-config
@@ -27,4 +27,4 @@ dependencies:
   - rapidcheck
   - benchmark
   - curl
-  - python 3.12.*  # The tests' clients get wheels for a new Python only after a while.
+  - python 3.14.*  # as in .python-version: pulsar-client has no wheel for 3.15

@@ -1,15 +1,19 @@
 # Compilers, flags and the precompiled header: what every target shares.
 include_guard()
 
-if((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 11) OR
-   (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
-  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} has the version ${CMAKE_CXX_COMPILER_VERSION}, which is too old for Wavetank's "
-                      "coroutines. Set CXX to g++ 12, clang 14 or a later one, and configure a new folder.")
+# Debian's cross compilers and Emscripten are older, and are taken as they are.
+if(NOT CMAKE_CROSSCOMPILING AND
+   ((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16) OR
+    (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22)))
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} has the version ${CMAKE_CXX_COMPILER_VERSION}, which is too old for Wavetank. "
+                      "Set CXX to g++ 16, clang 22 or a later one, and configure a new folder.")
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL AppleClang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
-  message(FATAL_ERROR "Wavetank needs the ranges of C++20. Install the command line tools of Xcode 16 or later.")
+  message(FATAL_ERROR "Wavetank needs C++23. Install the command line tools of Xcode 16 or later.")
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and CMake puts no scanned source into a batch.
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_UNITY_BUILD OFF)  # wt_unity_build names the targets that are fit for it.
@@ -78,10 +82,11 @@ function(wt_add_cxx_options)
     add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:${option}>")
   endforeach()
 endfunction()
+wt_add_cxx_options(-Wno-cpp)  # Debian's Abseil includes <ciso646>, about which libstdc++ warns.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 reports bounds and overlaps in inlined std::string code that is right (GCC bugs 105329, 105651);
   # the sanitizer build watches for real ones.
-  wt_add_cxx_options(-fcoroutines -fpch-preprocess -Wno-psabi -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow
+  wt_add_cxx_options(-fpch-preprocess -Wno-psabi -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow
                      -Wno-stringop-overread)
   # At -O2 it also takes the second release of a counted reference for a use after free.
   wt_add_cxx_options($<$<CONFIG:Release>:-Wno-use-after-free>)
@@ -110,10 +115,6 @@ if(WT_SANITIZE)
   add_compile_options(-fsanitize=${WT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g1)
   add_link_options(-fsanitize=${WT_SANITIZE})
   add_compile_definitions(WT_SANITIZED=1 _GLIBCXX_ASSERTIONS)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
-    # clang 14 cannot assemble coroutines in comdat sections with this check.
-    add_compile_options(-fno-sanitize=function)
-  endif()
 else()
   # Abseil and Boost check themselves under sanitizers and in a Debug build. Our invariants are on in every build.
   add_compile_definitions($<$<NOT:$<CONFIG:Debug>>:NDEBUG>)
@@ -121,7 +122,7 @@ else()
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
 # It silently ignores GCC's objects for link-time optimisation, which an including project can turn on in many ways.
-find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-19/bin /usr/lib/llvm-14/bin)
+find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-22/bin)
 string(TOUPPER "${CMAKE_BUILD_TYPE}" configuration)
 if(WT_LLD AND LINUX AND PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION AND
    NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION_${configuration} AND

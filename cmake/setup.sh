@@ -3,15 +3,15 @@
 # shellcheck shell=bash disable=SC2154,SC2034,SC2046,SC2086
 
 # Users need only what cmake/packages.txt lists. These packages of Debian 12 are for the contributors' checks.
-packages_quicker="clang-19 lld-19 ccache"
+packages_quicker="clang-22 lld-22 ccache"
 packages_checks="g++ python3-venv $packages_quicker"
 packages_aarch64="g++-aarch64-linux-gnu qemu-user-static"
 packages_arm="g++-aarch64-linux-gnu qemu-system-arm cpio python3-pip"
 packages_arm_guest="libstdc++-12-dev catch2 libgtest-dev librapidcheck-dev librdkafka-dev bash dash coreutils grep sed util-linux
   findutils diffutils gzip busybox-static python3 postgresql-15 gdb"
 packages_wasm="dpkg-dev unicode-data python3-six"
-packages_ports="g++-mingw-w64-x86-64-posix wine wine64 libc++-19-dev libc++abi-19-dev llvm-19 python3-pip unzip"
-packages_clang="libclang-rt-19-dev llvm-19 clang-14 clang-tidy-14 clang-tidy-22 clang-format-14 libclang-rt-14-dev
+packages_ports="g++-mingw-w64-x86-64-posix wine wine64 libc++-22-dev libc++abi-22-dev llvm-22 python3-pip unzip"
+packages_clang="libclang-rt-22-dev llvm-22 clang-tidy-14 clang-tidy-22 clang-format-14
   shellcheck libmd-dev gdb g++-mingw-w64-x86-64-posix libc6-dev-arm64-cross"
 packages_extended="mariadb-server-core mariadb-client-core qemu-system-x86 busybox-static cpio"  # The core packages start no service.
 
@@ -46,15 +46,15 @@ at_least() {
 }
 
 # preprocess COMPILER LINE…
-preprocess() { printf '%s\n' "${@:2}" | "$1" -std=c++20 -x c++ -E -P - 2>/dev/null; }
+preprocess() { printf '%s\n' "${@:2}" | "$1" -std=c++23 -x c++ -E -P - 2>/dev/null; }
 
 # Prints the first compiler that is new enough and finds its standard library. Those that the checks use come first.
 suitable_compiler() {
-  local compiler candidates=(clang++-19 g++ g++-{20..12} clang++ clang++-{30..14})
+  local compiler candidates=(clang++-22 g++ g++-{20..16} clang++ clang++-{30..23})
   [ -z "${CXX:-}" ] || candidates=("${CXX#*ccache }")
   for compiler in "${candidates[@]}"; do
     if has "$compiler" &&
-      preprocess "$compiler" '#include <version>' '#if __clang_major__ < 14 && __GNUC__ < 12' '#error' '#endif' >/dev/null; then
+      preprocess "$compiler" '#include <version>' '#if __clang_major__ < 22 && __GNUC__ < 16' '#error' '#endif' >/dev/null; then
       echo "$compiler"
       return
     fi
@@ -282,7 +282,7 @@ setup_for_users() {
   # Once conda-forge's are there they stay in use, because each change would compile everything again.
   if [ ! -f "$prefix/.packages" ]; then
     [[ -z "${CXX:-}" || -n "$(suitable_compiler)" ]] ||
-      die "CXX names '$CXX', but Wavetank needs g++ 12, clang 14 or a later one; unset CXX to have one chosen"
+      die "CXX names '$CXX', but Wavetank needs g++ 16, clang 22 or a later one; unset CXX to have one chosen"
     if system_provides "$1" "$2"; then return; fi
   fi
   if use_environment "$prefix"; then return; fi
@@ -311,7 +311,7 @@ setup_group() {
     extended) groups="" wanted="$packages_extended" ;;
     chroot) groups="" wanted="debootstrap debian-archive-keyring" ;;
     bench) wanted+=" valgrind" ;;
-    profile) wanted+=" libclang-rt-19-dev llvm-19" ;;
+    profile) wanted+=" libclang-rt-22-dev llvm-22" ;;
     docs) groups="" wanted="python3 python3-venv doxygen" ;;
     clang) wanted+=" $packages_clang" ;;
     merge | all) wanted+=" $packages_clang $(toolchain_packages "$group")" ;;
@@ -342,8 +342,8 @@ cmd_setup() {
   fi
   if [ "$group" = all ]; then lint_new --install || die "could not install the linters; see above"; fi
   if [ "$group" = all ] || [ "$group" = merge ]; then
-    if [[ "$(go version 2>/dev/null)" =~ go1\.([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -lt 24 ]; then
-      warn "the Go clients and their checks need Go 1.24 or later, which Debian 12 lacks: put a newer go on PATH"
+    if [[ "$(go version 2>/dev/null)" =~ go1\.([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -lt 27 ]; then
+      warn "the Go clients and their checks need Go 1.27 or later, which Debian 12 lacks: put a newer go on PATH"
     fi
   fi
   step "everything for '$group' is installed"

@@ -43,7 +43,7 @@ train_profile() {
     compile "$folder" training_programs
     step "training"
     python3 -B packages/making/training.py "$folder/bin" || die "the training failed; see above"
-    llvm-profdata-19 merge -o "$counts/merged.profdata" "$counts"/*.profraw
+    llvm-profdata-22 merge -o "$counts/merged.profdata" "$counts"/*.profraw
     printf '%s' "$sources" >"$folder/.trained"
   fi
   # The warning is about functions that differ between the two builds, and so have no counts.

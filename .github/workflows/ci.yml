@@ -54,12 +54,23 @@ jobs:
       image: debian:12
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git postgresql npm gdb default-jdk-headless maven
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2 libc6-dev binutils postgresql gdb maven
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: cmake/toolchain.sh
       - run: git config --global --add safe.directory "$PWD"
       - run: ./dev test
       - run: ./dev test -L '^merge$' -R '^(process|machine|deterministic)\.' -E seccomp
@@ -70,6 +81,10 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: sudo env "PATH=$PATH" cmake/toolchain.sh
       - run: python3 -B tests/install/follow.py readme --here
 
   fedora:
@@ -130,7 +145,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/download-artifact@v8
         with:
           name: assets

@@ -21,7 +21,7 @@ jobs:
       # The tests use namespaces and fixed addresses, and need a process that reaps orphans.
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2 libc6-dev binutils
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
@@ -32,10 +32,15 @@ jobs:
           cache: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: cmake/toolchain.sh
       # The other groups take the development build from the compiler cache of `merge`.
       - if: inputs.group != 'merge'
         uses: actions/download-artifact@v8

@@ -57,7 +57,7 @@ configure_macos() {
     ln -s "$root/ziglang/lib/libc/include/any-macos-any" "$root/usr/include"
   fi
   if [ ! -e "$root/usr/include/c++" ]; then
-    cp -RL /usr/lib/llvm-19/include/c++ "$root/usr/include"
+    cp -RL /usr/lib/llvm-22/include/c++ "$root/usr/include"
     # Debian's setting would let the headers call functions that the libc++ of a Mac lacks.
     sed -i /_LIBCPP_HAS_NO_VENDOR_AVAILABILITY_ANNOTATIONS/d "$root/usr/include/c++/v1/__config_site"
   fi

@@ -15,6 +15,7 @@ from pathlib import Path
 from entries import Entry, GalleryError
 
 ROOT = Path(__file__).resolve().parents[2]
+_OLD_PYTHON = "3.11"  # Some of the old clients have no wheels for a newer one.
 _POM = """<project><modelVersion>4.0.0</modelVersion>
 <groupId>example</groupId><artifactId>client</artifactId><version>1</version>
 <dependencies>
@@ -96,16 +97,15 @@ class Installer:
         return folder
 
     def _python(self, entry: Entry, version: str) -> list[str]:
-        def install(folder: Path) -> None:
-            try:
-                _call(folder, sys.executable, "-m", "pip", "install", "--quiet", "--only-binary=:all:", "--no-compile",
-                      "--target", folder, f"{entry.client}=={version}")
-            except GalleryError as error:
-                raise GalleryError(f"{error}\nAll of the old clients have wheels for Python 3.11.") from None
+        python = _call(ROOT, f"python{_OLD_PYTHON}", "-c", "import sys; print(sys.executable, end='')")
 
-        client = self._cached(f"{sys.implementation.cache_tag}-{entry.client}-{version}", install)
+        def install(folder: Path) -> None:
+            _call(folder, sys.executable, "-m", "pip", "--python", python, "install", "--quiet", "--only-binary=:all:",
+                  "--no-compile", "--target", folder, f"{entry.client}=={version}")
+
+        client = self._cached(f"python{_OLD_PYTHON}-{entry.client}-{version}", install)
         # -S hides other installed versions, and PYTHONOPTIMIZE would remove the assertions.
-        return [f"PYTHONPATH={client}:{ROOT}/packages/python", "PYTHONOPTIMIZE=", "NO_COLOR=1", sys.executable, "-S",
+        return [f"PYTHONPATH={client}:{ROOT}/packages/python", "PYTHONOPTIMIZE=", "NO_COLOR=1", python, "-S",
                 str(entry.path)]
 
     def _jars(self, library: str, version: str) -> str:
@@ -137,7 +137,7 @@ class Installer:
                   "--prefix", folder / "env", f"{entry.client}=={version}")
 
         def build(folder: Path) -> None:
-            _call(folder, *shlex.split(os.environ.get("CXX") or "c++"), "-std=c++20", f"-I{ROOT}/include",
+            _call(folder, *shlex.split(os.environ.get("CXX") or "c++"), "-std=c++23", f"-I{ROOT}/include",
                   f"-I{client}/include", entry.path, "-o", "test", f"-L{self._build}/harness", "-lwavetank",
                   f"-L{client}/lib", "-lrdkafka++", "-Wl,--allow-shlib-undefined")
 

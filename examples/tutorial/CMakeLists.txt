@@ -1,6 +1,6 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(bridge CXX)
-set(CMAKE_CXX_STANDARD 17)
+set(CMAKE_CXX_STANDARD 23)
 add_compile_options(-Wall -Wextra)
 
 # Wavetank comes from the archive in $WAVETANK_DIST, or else from the system.

@@ -38,7 +38,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   file(GLOB sources CONFIGURE_DEPENDS ${shim}/*.c ${processor}/*.c)
   list(REMOVE_ITEM sources ${processor}/start.c)
   add_library(wt_shim MODULE ${sources})
-  set_target_properties(wt_shim PROPERTIES C_STANDARD 11 C_EXTENSIONS ON C_VISIBILITY_PRESET hidden UNITY_BUILD OFF
+  set_target_properties(wt_shim PROPERTIES C_EXTENSIONS ON C_VISIBILITY_PRESET hidden UNITY_BUILD OFF
                         INTERPROCEDURAL_OPTIMIZATION OFF)
   target_include_directories(wt_shim PRIVATE ${wavetank_SOURCE_DIR})
   target_compile_definitions(wt_shim PRIVATE _GNU_SOURCE)
@@ -60,7 +60,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   set(sources ${shim}/loader/main.c ${shim}/loading.c ${shim}/machine.c ${processor}/gate.c ${processor}/start.c)
   set(loader ${CMAKE_CURRENT_BINARY_DIR}/loader)
   add_custom_command(OUTPUT ${loader_image} BYPRODUCTS ${loader} DEPENDS wt_shim ${sources} VERBATIM
-    COMMAND ${plain_compiler} ${freestanding} -std=gnu11 -D_GNU_SOURCE -I${wavetank_SOURCE_DIR} -fPIE -fvisibility=hidden
+    COMMAND ${plain_compiler} ${freestanding} ${CMAKE_C23_EXTENSION_COMPILE_OPTION} -D_GNU_SOURCE -I${wavetank_SOURCE_DIR} -fPIE -fvisibility=hidden
             -static -nostdlib -Wl,${placement}=${address},--no-relax ${sources} -o ${loader}
     COMMAND ${CMAKE_COMMAND} -DLIBRARY=${loader} -DSOURCE=${loader_image} -DNAME=wavetank_loader
             -P ${CMAKE_CURRENT_LIST_DIR}/embed_binary.cmake)

@@ -82,7 +82,7 @@ def unpack(place, kind):
         manifest = json.load(image.extractfile("manifest.json"))[0]
         command = json.load(image.extractfile(manifest["Config"]))["config"]
         with tarfile.open(fileobj=image.extractfile(manifest["Layers"][0])) as layer:
-            layer.extractall(root)
+            layer.extractall(root, filter="fully_trusted")  # The default would change the mode of /tmp.
     return root, command
 
 

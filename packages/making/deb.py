@@ -4,7 +4,7 @@ import pathlib
 import re
 import shutil
 
-from .elf import NEWEST_VERSIONS, needed, needed_versions
+from .elf import needed, needed_versions
 from .library import SYSTEM, assemble
 from .place import missing, run
 
@@ -50,8 +50,7 @@ def dependencies_of(root: pathlib.Path) -> str:
     libraries = set().union(*map(needed, files)) - {file.name for file in files}
     packages = [f"libc6 (>= 2.{versions['GLIBC'][1]})"]
     if "libstdc++.so.6" in libraries:
-        is_old = all(versions[family] == NEWEST_VERSIONS[family] for family in ("GLIBCXX", "CXXABI"))
-        gcc = "11" if is_old else run("dpkg-query", "-Wf", "${Version}", "libstdc++6").partition(".")[0]
+        gcc = run("dpkg-query", "-Wf", "${Version}", "libstdc++6").partition(".")[0]
         packages += ["libgcc-s1", f"libstdc++6 (>= {gcc})"]
     owners = {run("dpkg-query", "-S", f"*-linux-gnu/{name}").partition(":")[0] for name in libraries - SYSTEM}
     return ", ".join([*packages, *sorted(owners)])

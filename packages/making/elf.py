@@ -7,8 +7,8 @@ from .place import CheckFailed, run
 
 C_LIBRARY = frozenset({"libc.so.6", "libm.so.6", "ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"})
 CPP_RUNTIME = frozenset({"libstdc++.so.6", "libgcc_s.so.1"})
-# These are the symbol versions of RHEL 9, the oldest supported system: glibc 2.34 and the runtime of GCC 11.
-NEWEST_VERSIONS = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 29), "CXXABI": (1, 3, 13), "GCC": (11, 0)}
+# These are the symbol versions of glibc 2.34, as in RHEL 9, and of the runtime of GCC 16.
+NEWEST_VERSIONS = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 36), "CXXABI": (1, 3, 17), "GCC": (16, 0)}
 
 
 def needed(file: pathlib.Path) -> set[str]:
@@ -17,7 +17,7 @@ def needed(file: pathlib.Path) -> set[str]:
 
 
 def needed_versions(*files: pathlib.Path) -> dict[str, tuple[int, ...]]:
-    """Returns the newest symbol version of each family that the files ask for, and at least that of RHEL 9."""
+    """Returns the newest symbol version of each family that the files ask for, and at least the supported one."""
     versions: dict[str, tuple[int, ...]] = dict(NEWEST_VERSIONS)
     for family, version in re.findall(r"Name: ([A-Z]+)_([0-9.]+) ", run("readelf", "--version-info", *files)):
         if family in versions:
@@ -31,4 +31,4 @@ def check_portable(file: pathlib.Path, allowed: frozenset[str]) -> None:
         raise CheckFailed(f"{file.name} needs {', '.join(sorted(others))}")
     for family, version in needed_versions(file).items():
         if version > NEWEST_VERSIONS[family]:
-            raise CheckFailed(f"{file.name} needs {family}_{'.'.join(map(str, version))}, which RHEL 9 does not have")
+            raise CheckFailed(f"{file.name} needs {family}_{'.'.join(map(str, version))}, which is too new")

@@ -12,9 +12,9 @@ def missing_to_make():
 
 
 def missing_to_check():
-    # The client of the trial needs this version, and Debian 12 has 1.19.
-    if missing("go") or int(re.search(r"go1\.(\d+)", run("go", "version"))[1]) < 24:
-        return "Go 1.24 or later"
+    # The module of the trial needs this version, and Debian 12 has 1.19.
+    if missing("go") or int(re.search(r"go1\.(\d+)", run("go", "version"))[1]) < 27:
+        return "Go 1.27 or later"
     return None
 
 

@@ -68,7 +68,7 @@ def check(place: Place) -> None:
     own = list(folder.glob("libwavetank*"))
     for file in (*own, *private):
         check_portable(file, SYSTEM | {path.name for path in (*own, *private)})
-    add_system_libraries(place, root, SYSTEM)
+    add_system_libraries(place, root, SYSTEM | needed(system_library(place, "libstdc++.so.6")))
 
     def try_program(compiler: str, source: str, *options: object) -> None:
         run(place.architecture.tool(compiler), place.root / "tests/consumer/project" / source, *options,

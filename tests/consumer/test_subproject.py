@@ -24,7 +24,7 @@ class Subproject(unittest.TestCase):
         self.source = Path(folder.name)
         self.build = self.source / "build"
         (self.source / "own.cc").write_text("int own() { return 0; }\n")
-        (self.source / "CMakeLists.txt").write_text(f"""cmake_minimum_required(VERSION 3.25)
+        (self.source / "CMakeLists.txt").write_text(f"""cmake_minimum_required(VERSION 4.4)
             project(user CXX)
             {before}
             add_subdirectory("{ROOT}" wavetank)
@@ -78,9 +78,9 @@ class Subproject(unittest.TestCase):
         self.assertIn("libown_re2.a", self.link_command("wavetank_shared"))
         self.assertNotIn("libre2", self.link_command("wavetank_shared"))
 
-    @unittest.skipUnless(shutil.which("clang++-19") and shutil.which("gcc"), "It needs two compilers.")
+    @unittest.skipUnless(shutil.which("clang++-22") and shutil.which("gcc"), "It needs two compilers.")
     def test_the_compilers_of_c_and_cxx_may_differ(self):
-        self.configure("", "-DCMAKE_CXX_COMPILER=clang++-19", "-DCMAKE_C_COMPILER=gcc")
+        self.configure("", "-DCMAKE_CXX_COMPILER=clang++-22", "-DCMAKE_C_COMPILER=gcc")
         self.cmake("--build", self.build, "--target", "wt_shim")
 
 

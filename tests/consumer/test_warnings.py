@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-COMPILERS = [shutil.which("g++"), shutil.which("clang++-19") or shutil.which("clang++")]
+COMPILERS = [shutil.which("g++"), shutil.which("clang++-22") or shutil.which("clang++")]
 PARTIAL_INITIALIZERS = """#include <wavetank/campaign.h>
 const wavetank::Options kOptions{.brokers = 1, .tls = {.key_file = "key.pem"}, .topics = {{"orders", {3}}}};
 const wavetank::sim::Campaign kCampaign{.cluster = kOptions};

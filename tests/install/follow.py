@@ -26,8 +26,8 @@ from shown import require_printed  # noqa: E402
 README = ROOT / "README.md"
 TUTORIAL = ROOT / "docs/start/tutorial-python.md"
 SEARCH = "Search for the other faults"
-PIP = f"""sudo apt-get update; sudo apt-get install --no-install-recommends python3-venv g++
-cd; python3 -m venv venv; . venv/bin/activate
+TOOLCHAIN = "apt-get update; apt-get install --no-install-recommends libc6-dev binutils; cmake/toolchain.sh"
+PIP = f"""cd; python3 -m venv venv; . venv/bin/activate
 if pip install git+file://{CLONE} >refusal 2>&1; then exit 1; fi
 hint=$(grep -o -m 1 'sudo apt-get install .*' refusal); $hint
 pip install -v git+file://{CLONE}
@@ -67,7 +67,8 @@ def dockerfile():
             steps.append(f"sh -c {shlex.quote(rest)}")
         elif instruction == "COPY":
             source, target = rest.split()[-2:]
-            steps.append(f"cp -R {Path(CLONE, source)}/. {target}")
+            if not rest.startswith("--from=") or rest.startswith("--from=build "):  # Other images cannot be had.
+                steps.append(f"mkdir -p {target}; cp -R {Path(CLONE, source)}/. {target}")
         else:
             steps.append(
                 {"FROM": "cd /", "WORKDIR": f"mkdir -p {rest}; cd {rest}", "ENV": f"export {rest}"}[instruction]
@@ -97,8 +98,9 @@ def run(command, shown):
 def follow_in_debian(way):
     root = ROOT / (os.environ.get("WT_BUILD_ROOT") or "build") / "debian-13" / way
     debian_root.make(root, has_sudo=way != "conda")
-    if way == "conda":
-        shutil.copy(shutil.which("micromamba"), root / "usr/local/bin")
+    shutil.copy(shutil.which("micromamba"), root / "usr/local/bin")
+    if way in ("readme", "pip"):
+        run([*debian_root.command_in(root, "root"), TOOLCHAIN], "")
     script, shown = {
         "readme": readme(is_fedora=False),
         "conda": ("./dev run --once; ./dev test", ""),

@@ -20,9 +20,9 @@ READY = {
     "pkg-config": "echo 20240722",
     "g++": 'case "$(cat)" in *BOOST*) cat "$PLAY/boost" ;; esac',
     "dev/bin/wavetank": "",
-    "cmake": 'echo cmake version 4.0.1; echo "$*" >>"$PLAY/configured"',
+    "cmake": 'echo cmake version 4.4.1; echo "$*" >>"$PLAY/configured"',
     "ninja": 'echo "wavetank: $*"',
-    "python3": 'echo "Python 3.12.3 $*"',
+    "python3": 'echo "Python 3.14.3 $*"',
 }
 APT = {
     "dpkg-query": "",
@@ -66,16 +66,16 @@ class Machine(unittest.TestCase):
         return self.call(ROOT / "dev", "run", "--once", **options)
 
     def test_a_machine_that_can_build_keeps_its_compiler_and_may_warn(self):
-        self.machine(APT | {"clang++-19": "exit 1"}, boost="1_100", offers="clang-19 1:19.1.7")
+        self.machine(APT | {"clang++-22": "exit 1"}, boost="1_100", offers="clang-22 1:22.1.8")
         said = self.dev_run()
         self.assertNotIn("ran ", said)
         self.assertIn("-DWT_WERROR=OFF -DCMAKE_CXX_COMPILER=g++ -DCMAKE_C_COMPILER=gcc ", said)
-        self.assertIn("CXX names 'clang++-19'", self.dev_run(code=1, CXX="clang++-19"))
+        self.assertIn("CXX names 'clang++-22'", self.dev_run(code=1, CXX="clang++-22"))
 
     def test_an_old_compiler_hides_no_library(self):
         old = 'case "$(cat)" in *__GNUC__*) exit 1 ;; *BOOST*) cat "$PLAY/boost" ;; esac'
         self.machine({"g++": old, "c++": old}, boost="1_85")
-        self.assertIn("missing: g++ 12 or later.", self.dev_run(code=1))
+        self.assertIn("missing: g++ 16 or later.", self.dev_run(code=1))
 
     def test_the_first_package_that_is_new_enough_is_installed_and_hinted(self):
         for manager, offers, package in (

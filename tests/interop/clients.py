@@ -224,10 +224,10 @@ class Rust(Client):
 
 CLIENTS = {
     "librdkafka": Built("librdkafka", "rdk_group_client"),
-    "confluent_kafka": Python("confluent_kafka", "confluent-kafka==2.16.1"),
-    "kafka_python": Python("kafka_python", "kafka-python==3.0.12", "python-snappy==0.7.3", "lz4==4.4.5",
-                           "zstandard==0.25.0"),
-    "aiokafka": Python("aiokafka", "aiokafka==0.14.0", "cramjam==2.14.0"),
+    "confluent_kafka": Python("confluent_kafka", "confluent-kafka==2.16.2"),
+    "kafka_python": Python("kafka_python", "kafka-python==3.0.13", "python-snappy==0.7.3", "lz4==4.4.5",
+                           "zstandard==0.26.0"),
+    "aiokafka": Python("aiokafka", "aiokafka==0.15.0", "cramjam==2.16.0"),
     # Not a client program of the common form: pulsar_python/test_pulsar_python.py.
     "pulsar_python": Python("pulsar_python", "pulsar-client==3.13.0"),
     "two_protocols": Python("two_protocols", "pulsar-client==3.13.0"),

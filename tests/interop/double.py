@@ -113,7 +113,7 @@ def recorded(*flags):
 
 
 def skip(reason):
-    print("skipped: " + reason)
+    print(f"skipped: {reason}")
     sys.exit(77)
 
 

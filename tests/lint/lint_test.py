@@ -17,7 +17,7 @@ ROOT = Path(__file__).resolve().parents[2]
 DRIVER_ARGUMENTS = sys.argv[1:]
 
 SUPPORT = {
-    "packages/go/go.mod": "module wavetank\n\ngo 1.21\n",
+    "packages/go/go.mod": "module wavetank\n\ngo 1.27\n",
     "packages/java/pom.xml": "<project></project>\n",
 }
 JAVA = "packages/java/src/main/java/wavetank"

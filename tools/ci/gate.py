@@ -18,8 +18,8 @@ from pathlib import Path
 from parts import GROUPS, PARTS, PUSH_GROUPS, Part
 
 _COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
-_VERSIONS = """dpkg-query -W clang-19 clang-tidy-22 g++-12 libc6 libabsl-dev libboost1.81-dev librdkafka-dev libssl-dev
-cmake --version; python3 --version; go version; node --version; javac -version"""
+_VERSIONS = """dpkg-query -W clang-22 clang-tidy-22 libc6 libabsl-dev libboost1.81-dev librdkafka-dev libssl-dev
+g++ --version; cmake --version; python3 --version; go version; node --version; javac -version"""
 
 
 @dataclasses.dataclass

@@ -13,7 +13,7 @@ HEAD = f'''# {NOTICE}
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypedDict, cast
+from typing import Any, NotRequired, TypedDict, cast
 '''
 
 CLIENT = '''
@@ -38,22 +38,12 @@ def _annotation(value: Type) -> str:
     return f"{text} | None" if value.nullable and text != "Any" else text
 
 
-def _class(head: str, fields: list[Field]) -> list[str]:
-    body = [line for field in fields
-            for line in (*comment("    # ", field.help), f"    {field.name}: {_annotation(field.type)}")]
-    return ["", "", f"class {head}:", *(body or ["    pass"])]
-
-
 def _struct(struct: Struct) -> list[str]:
-    """Python 3.9 has no NotRequired, so the required keys are in a base class."""
-    required = [field for field in struct.fields if field.required]
-    optional = [field for field in struct.fields if not field.required]
-    if not optional:
-        return _class(f"{struct.name}(TypedDict)", required)
-    if not required:
-        return _class(f"{struct.name}(TypedDict, total=False)", optional)
-    return (_class(f"_{struct.name}Required(TypedDict)", required)
-            + _class(f"{struct.name}(_{struct.name}Required, total=False)", optional))
+    body = []
+    for field in struct.fields:
+        annotation = _annotation(field.type) if field.required else f"NotRequired[{_annotation(field.type)}]"
+        body += [*comment("    # ", field.help), f"    {field.name}: {annotation}"]
+    return ["", "", f"class {struct.name}(TypedDict):", *(body or ["    pass"])]
 
 
 def _argument(field: Field) -> str:

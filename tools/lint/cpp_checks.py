@@ -27,6 +27,7 @@ _ENTRY_POINT = re.compile(r"(?m)^((?:extern \"C\" )?int (?:main|LLVMFuzzerTestOn
 _RENAMED = re.compile(r"(?<=\w)_\d{7,10}\b")
 _CONFIGS = (".clang-tidy", "tests/.clang-tidy")
 # Abseil and Boost have the same headers on every system.
+_WITH_CLIENTS = ("examples", "tests/search/own_code")  # These include clients of which Debian has no headers.
 _WINDOWS_FLAGS = ("--target=x86_64-w64-mingw32", "-D_WIN32_WINNT=0x0A00", "-DWIN32_LEAN_AND_MEAN", "-DNOGDI",
                   "-idirafter/usr/include")
 _AARCH64_FLAGS = ("--target=aarch64-linux-gnu", "-fsigned-char", "-isystem/usr/aarch64-linux-gnu/include")
@@ -138,11 +139,11 @@ class _Tidy:
             shutil.copy(root / config, folder / config)
         text, origins = _concatenate(paths)
         unit.write_text(text, encoding="utf-8")
-        is_example = Path(paths[0]).is_relative_to(root / "examples")
-        clients = [f"-isystem{self._workspace.client_headers()}"] if is_example else []
+        has_clients = any(Path(path).is_relative_to(root / folder) for path in paths for folder in _WITH_CLIENTS)
+        clients = [f"-isystem{self._workspace.client_headers()}"] if has_clients else []
         output = self._workspace.run("clang-tidy-22", "--quiet", f"--checks=-*,{self._checks(unit)}",
                                      f"--header-filter=^{re.escape(str(root))}/", unit,
-                                     "--", "-std=gnu11" if is_c else "-std=c++20", "-w", "-ferror-limit=0",
+                                     "--", "-std=gnu23" if is_c else "-std=c++23", "-w", "-ferror-limit=0",
                                      *clients, *self._flags, *_target_flags(paths[0]),
                                      *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
         located = re.sub(rf"{re.escape(str(unit))}:(\d+)", lambda match: origins[int(match[1]) - 1], output.text)

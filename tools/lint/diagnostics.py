@@ -11,7 +11,7 @@ def split(text: str, start: re.Pattern[str]) -> list[tuple[re.Match[str], str]]:
     """Splits output into diagnostics, each from a match of `start` to the next one."""
     matches = list(start.finditer(text))
     ends = [match.start() for match in matches[1:]] + [len(text)]
-    return [(match, text[match.start():end].rstrip()) for match, end in zip(matches, ends)]
+    return [(match, text[match.start():end].rstrip()) for match, end in zip(matches, ends, strict=False)]
 
 
 def in_files(output: Output, start: re.Pattern[str], names: Collection[str]) -> list[str]:

@@ -32,18 +32,18 @@ def tsc(workspace: Workspace, names: list[str]) -> list[str]:
         if folder.parts[:1] == ("harness",) and folder.name != "probes":
             # The scripts of a page use each other's names without importing them.
             scripts = (str(folder / path.name) for path in (workspace.root / folder).glob("*.js"))
-            program = ["--lib", "es2023,dom,dom.iterable", "--typeRoots", str(workspace.new_folder()),
+            program = ["--lib", "es2025,dom,dom.iterable", "--typeRoots", str(workspace.new_folder()),
                        *sorted({*members, *scripts})]
         else:
-            program = ["--lib", "es2023,esnext.disposable", "--module", "nodenext", "--typeRoots",
+            program = ["--lib", "es2025,esnext.disposable", "--module", "nodenext", "--types", "node", "--typeRoots",
                        str(modules / "@types"), *members]
         if folder.parts[:1] == ("examples",):
             # The clients' types are among the tools.
-            program += ["--module", "preserve", "--baseUrl", str(modules)]
+            program += ["--module", "preserve", "--baseUrl", str(modules), "--ignoreDeprecations", "6.0"]
         # Declaration files take most of the time, so they are checked only when one of them is new.
         if not any(".d." in member for member in members):
             program.append("--skipLibCheck")
         output = workspace.run(modules / ".bin/tsc", "--noEmit", "--strict", "--allowJs", "--checkJs", "--pretty",
-                               "false", "--target", "es2022", *program)
+                               "false", "--target", "es2025", *program)
         findings += diagnostics.in_files(output, _TSC_DIAGNOSTIC, members)
     return findings

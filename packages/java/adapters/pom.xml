@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- This builds the fixture and its adapters together, and is not published. -->
+<!-- The adapters keep to Java 17, because they stand in for libraries of Spring Boot 3.1, which reads no newer class. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>wavetank</groupId>

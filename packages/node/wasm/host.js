@@ -49,7 +49,7 @@ class Run {
       if (event.event === 'exit') code = event.code;
       else onEvent(event);
     });
-    this.#worker.on('error', error => {
+    this.#worker.on('error', (/** @type {Error} */ error) => {
       onEvent({event: 'print', descriptor: 2, bytes: Buffer.from(`wavetank: The Node host has failed: ${error.stack}\n`)});
     });
     /** @type {Promise<number>} It resolves with the exit code. */

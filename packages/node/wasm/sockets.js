@@ -113,7 +113,7 @@ class Sockets {
     this.#connections.set(socket, connection);
     const isOpen = () => this.#connections.has(socket);
     const reset = () => { if (this.#connections.delete(socket)) this.#engine.end(socket, true); };
-    stream.on('data', bytes => { if (isOpen()) this.#engine.receive(socket, bytes); });
+    stream.on('data', (/** @type {Buffer} */ bytes) => { if (isOpen()) this.#engine.receive(socket, bytes); });
     stream.on('end', () => { if (isOpen()) this.#engine.end(socket, false); });
     stream.on('drain', () => this.#updateFlow(socket, connection));
     stream.on('error', reset);

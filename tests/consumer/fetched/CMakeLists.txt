@@ -1,6 +1,6 @@
 # A user's project that compiles Wavetank through FetchContent, with ThreadSanitizer among its own flags. It takes
 # minutes, so CTest does not run it. `./dev threads` and `.ci/run threads` do.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wavetank_fetched LANGUAGES CXX)
 
 add_compile_options(-fsanitize=thread)

@@ -1,5 +1,5 @@
 # A user's project that has its own Boost, Abseil and Protobuf beside Wavetank.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(own_libraries LANGUAGES CXX)
 
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)

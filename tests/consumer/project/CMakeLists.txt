@@ -1,6 +1,6 @@
 # What a user of the installed library writes, in C++17 and C; plus one generated source for each public
 # header, so that every header is known to compile alone.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wavetank_consumer LANGUAGES C CXX)
 
 find_package(wavetank ${WAVETANK_VERSION} CONFIG REQUIRED)

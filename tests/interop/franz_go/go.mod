@@ -1,6 +1,6 @@
 module client
 
-go 1.24
+go 1.27
 
 require (
 	github.com/twmb/franz-go v1.22.3

@@ -98,7 +98,7 @@ def wait_for_save(server, file):
 
 def main(kills, seed="1"):
     try:
-        words = Python("kills", "confluent-kafka==2.16.1", "pulsar-client==3.13.0").prepare("kills_python")
+        words = Python("kills", "confluent-kafka==2.16.2", "pulsar-client==3.13.0").prepare("kills_python")
     except CannotBeHad as reason:
         skip(str(reason))
     draw = random.Random(int(seed))

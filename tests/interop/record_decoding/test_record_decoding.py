@@ -16,9 +16,9 @@ from double import patient, recorded, skip  # noqa: E402
 # The inner keys name installations. The Python programs share theirs with other tests.
 CLIENTS = {
     "python": {
-        "schema_registry_python": Python("record_decoding/kafka", "confluent-kafka[avro,json,protobuf]==2.16.1"),
+        "schema_registry_python": Python("record_decoding/kafka", "confluent-kafka[avro,json,protobuf]==2.16.2"),
         "pulsar_schemas_python": Python("record_decoding/pulsar", "pulsar-client[avro]==3.13.0"),
-        "round_trip_python": Python("record_decoding/round_trip", "confluent-kafka[avro,json,protobuf]==2.16.1",
+        "round_trip_python": Python("record_decoding/round_trip", "confluent-kafka[avro,json,protobuf]==2.16.2",
                                     "pulsar-client==3.13.0"),
     },
     "java": {"record_decoding_java": Java("record_decoding/pulsar_java", "4.2.4", "Decoding")},

@@ -69,7 +69,7 @@ class Client:
 
 def main(restarts, *more):
     try:
-        python = Python("restarts", "confluent-kafka==2.16.1", "pulsar-client==3.13.0").prepare("restarts_python")
+        python = Python("restarts", "confluent-kafka==2.16.2", "pulsar-client==3.13.0").prepare("restarts_python")
         programs = dict.fromkeys(["pulsar", "classic", "consumer", "transactions"], python)
         if "java" in more:
             programs["java"] = Java("restarts", "4.4.0", "Restarts").prepare("restarts_java")

@@ -27,7 +27,7 @@ from clients import CannotBeHad, Go, Node, Python  # noqa: E402
 from double import patient, recorded, skip  # noqa: E402
 
 CLIENTS = {
-    "python": Python("schema_registry", "confluent-kafka[avro,json,protobuf]==2.16.1"),
+    "python": Python("schema_registry", "confluent-kafka[avro,json,protobuf]==2.16.2"),
     "go": Go("schema_registry"),
     "node": Node("schema_registry", "@confluentinc/schemaregistry@1.10.1", "@bufbuild/protobuf@2", "kafkajs@2.2.4"),
 }

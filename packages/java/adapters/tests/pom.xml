@@ -15,7 +15,7 @@
     <testcontainers.junit>junit-jupiter</testcontainers.junit>
   </properties>
   <repositories>
-    <repository><id>local</id><url>file://${wavetank.repository}</url></repository>
+    <repository><id>wavetank</id><url>file://${wavetank.repository}</url></repository>
   </repositories>
   <dependencyManagement>
     <dependencies>
@@ -96,7 +96,7 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId><version>3.13.0</version>
+        <artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration><testExcludes><testExclude>${left.out}.java</testExclude></testExcludes></configuration>
       </plugin>
       <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>

@@ -1,7 +1,7 @@
 // For the linter. install.py builds each service in a module of its own, with the versions of pairs.py.
 module services
 
-go 1.24
+go 1.27
 
 require (
 	github.com/IBM/sarama v1.47.0
