@@ -68,8 +68,8 @@ class CampaignCall {
                         "Campaign::gdb needs run_with(), as in the line that repeats a failure.");
     search::Played baseline_run = play_baseline_run();
     if (!result_.failures.empty()) return finish();
-    if (!campaign_.promises.empty() && baseline_run.baseline == nullptr)
-      warn("Campaign::promises has no effect, because the function does not come from with_oracle().");
+    require_of_campaign(campaign_.promises.empty() || baseline_run.baseline != nullptr,
+                        "Campaign::promises needs a function that comes from with_oracle().");
     const bool has_processes = baseline_run.has_processes();
     search::SearchState state = list_faults(baseline_run);
     settings_.only_number = campaign_.only;
@@ -180,9 +180,11 @@ class CampaignCall {
       result_.unreached.push_back(fault);
       const faults::Fault known = typed(fault);
       if (known.kind == faults::Kind::own && !CampaignPlayer::names_ever_passed().contains(known.stem) &&
-          !shared_->named_faults.contains(known.stem))
-        warn("The fault '" + known.stem +
-             "' has no effect, because no run has passed a point with this name.");
+          !shared_->named_faults.contains(known.stem) && result_.failures.empty())
+        result_.failures.push_back(
+            {.check = "inconclusive",
+             .what = "The fault '" + known.stem +
+                     "' cannot fire, because no run has passed a point with this name."});
     }
     if (result_.failures.empty() && result_.unreached.size() == chosen.size() &&
         !std::ranges::all_of(chosen, &Fault::is_drawn))

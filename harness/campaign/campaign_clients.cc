@@ -78,19 +78,18 @@ class ClientCalls {
 
   void end() noexcept {
     if (client_.name_.empty()) return;
-    const bool is_unchecked = client_.has_unchecked_poll_ && std::uncaught_exceptions() == 0;
-    const std::string sentence =
-        "The last poll of " + client_.name_ +
-        " returned no records because it failed, and the program did not call error().";
     if (client_.run_ != nullptr) {
-      if (is_unchecked) client_.run_->note_failure("poll.unchecked", sentence);
+      if (client_.has_unchecked_poll_ && std::uncaught_exceptions() == 0) {
+        client_.run_->note_failure(
+            "poll.unchecked",
+            "The last poll of " + client_.name_ +
+                " returned no records because it failed, and the program did not call error().");
+      }
       cluster()->raised_timeouts.end_client(client_.name_);
       return client_.run_->remove_client(client_.name_);
     }
     try {
       cluster()->raised_timeouts.end_client(client_.name_);
-      if (is_unchecked)
-        cluster()->warn("poll.unchecked", sentence + " The error was " + client_.error_ + ".");
       call_cluster(wt::cluster::parse_answer(wt::harness::kClientLeavesNote));
       call_cluster({{"do", "remove_client"}, {"client", client_.name_}});
     } catch (const Error&) {  // The cluster has ended before its client.
@@ -136,7 +135,13 @@ class ClientCalls {
 
   std::vector<Record> poll(calls::Call which) {
     std::optional<std::vector<Record>> records = try_poll(which);
-    client_.has_unchecked_poll_ = !records && (client_.run_ == nullptr || client_.run_->is_healed());
+    if (!records && client_.run_ == nullptr) {
+      throw Error(ErrorCode::unavailable,
+                  "The poll of " + client_.name_ + " has failed with " + client_.error_ +
+                      ". Where that may happen, call try_poll().",
+                  client_.error_);
+    }
+    client_.has_unchecked_poll_ = !records && client_.run_->is_healed();
     return std::move(records).value_or(std::vector<Record>());
   }
 

@@ -262,10 +262,25 @@ void RunImpl::judge_broker() {
   judge_.reset();
 }
 
+std::vector<std::string> RunImpl::served_groups() {
+  std::vector<std::string> ids;
+  look([&] { ids = simulated().groups(); });
+  return ids;
+}
+
 void RunImpl::conclude() {
   count_hits();
   const wt::Warnings& warnings = detail::ClusterImpl::of(cluster_).session().simulated().kernel().warnings();
-  if (warnings.failures() > 0) note_failure("strict", warnings.last_failure());
+  if (warnings.failures() > 0)
+    note_failure(simulated().options().strict ? "strict" : "warning", warnings.last_failure());
+  // Only the campaign's first run is sure to have no fault, and an input that the function's rules are made
+  // for.
+  if (script_.counts_passes && !has_faults()) {
+    detail::ClusterImpl& cluster = detail::ClusterImpl::of(cluster_);
+    const auto query = [&cluster](const std::string& one) { return cluster.session().query(one); };
+    if (const std::string problem = cluster.test_end.check_all(query); !problem.empty())
+      note_failure("rule", problem);
+  }
   if (const std::optional<Finding> found = cluster_.finding()) {
     check_ = found->check;
     what_ = found->message;

@@ -54,6 +54,8 @@ class RunImpl final : private search::OutageHost, private detail::RunHooks {
   void expect_exactly_once();
   // Runs the program to its end, its failure, or a violated invariant.
   search::Played play(const std::function<void(Run&)>& program);
+  // Unlike Cluster::groups(), it leaves out those whose coordinator a fault has taken down.
+  std::vector<std::string> served_groups();
   const search::Script& script() const noexcept { return script_; }
   bool has_faults() const { return !script_.trial.faults.empty(); }
   bool failed() const noexcept { return !check_.empty(); }

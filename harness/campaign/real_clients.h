@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/check/traffic/taps.h"
+#include "harness/host/session/session.h"
 #include "harness/search/player.h"
 #include "wavetank/types.h"
 

@@ -618,6 +618,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     if (command.empty()) return usage_error(arguments.front() + ": a command must follow '--'.");
     out.run.command = command;
   }
+  const std::vector<std::string> given(arguments.begin() + 1, arguments.end());
   std::reverse(arguments.begin(), arguments.end());
   read_numbers_as_decimal(app);
   try {
@@ -641,6 +642,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     StatusOr<ServeArguments> parsed = serve_arguments(serve);
     if (!parsed.ok()) return usage_error(std::string(message_of(parsed.status())));
     out.serve = std::move(*parsed);
+    out.serve.session.arguments = given;
     out.serve.command = std::move(command);
     out.command = Arguments::Command::serve;
     return out;

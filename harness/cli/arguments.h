@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/check/exit_codes.h"
 #include "harness/core/journal/resume_point.h"
 #include "harness/host/session/session.h"
 
@@ -90,6 +91,7 @@ struct FormatArguments {
 struct JudgeArguments {
   std::string file;  // "-": standard input
   bool json = false;
+  bool allows_unchecked_loss = false;
 };
 
 struct FuzzArguments {
@@ -154,16 +156,6 @@ struct Arguments {
   FuzzArguments fuzz;
   ReportArguments report;
 };
-
-inline constexpr int kExitMissed = 1;      // a story went otherwise than told
-inline constexpr int kExitUsage = 2;       // a flag is wrong, or the options cannot be
-inline constexpr int kExitDifference = 3;  // played again, a recording or a story came out differently
-inline constexpr int kExitDamaged =
-    4;  // a recording or a scenario file is broken, partial or not there, or cannot be written
-inline constexpr int kExitUnsafe = 5;       // an invariant was violated, or clients saw what must never be
-inline constexpr int kExitStuck = 6;        // something never came to its end
-inline constexpr int kExitDied = 7;         // the process that played a run died
-inline constexpr int kExitNoCommand = 127;  // a command cannot be started, as shells say it
 
 // `arguments` without the program's name.
 Arguments parse_arguments(std::vector<std::string> arguments);

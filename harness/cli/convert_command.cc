@@ -119,7 +119,9 @@ int convert_recording(const ConvertArguments& arguments) {
   }
   if (!conversion.difference.empty() && result.dropped_faults == 0)
     exit_code = std::max(exit_code, kExitDifference);
-  if (exit_code == 0 && (!conversion.difference.empty() || !missing.empty())) exit_code = kExitDifference;
+  const bool reproduces = conversion.difference.empty() && missing.empty() && result.missing_flows == 0 &&
+                          result.other_incidents == 0 && !result.needs_no_fault;
+  if (exit_code == 0 && !reproduces) exit_code = kExitDifference;
   conversion.scenario.name = to_path(arguments.out.empty() ? arguments.file : arguments.out).stem().string();
   if (const Status written = write_conversion(conversion, missing, arguments.out); !written.ok())
     return complain(printable(message_of(written)), kExitDamaged);
@@ -127,11 +129,7 @@ int convert_recording(const ConvertArguments& arguments) {
   for (const std::string& trouble : missing) tell_of_conversion("missing: " + trouble);
   tell_of_conversion("The scenario has " + counted(std::ssize(conversion.scenario.steps), "step") + " and " +
                      verdict);
-  if (arguments.json)
-    print_conversion_json(result,
-                          conversion.difference.empty() && missing.empty() && result.missing_flows == 0 &&
-                              result.other_incidents == 0 && !result.needs_no_fault,
-                          exit_code);
+  if (arguments.json) print_conversion_json(result, reproduces, exit_code);
   return exit_code;
 }
 

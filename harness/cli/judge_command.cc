@@ -104,8 +104,18 @@ int judge(const JudgeArguments& arguments) {
   }
   std::set<clients::AnomalyKind> ambiguous;
   const std::vector<clients::Anomaly> anomalies = scenario::anomalies_of(*written, &ambiguous);
-  print(arguments, *written, anomalies, not_judged(*written, ambiguous));
-  return anomalies.empty() ? 0 : kExitUnsafe;
+  const std::vector<std::string> missing = not_judged(*written, ambiguous);
+  print(arguments, *written, anomalies, missing);
+  if (!anomalies.empty()) return kExitUnsafe;
+  if (arguments.allows_unchecked_loss ||
+      std::ranges::count(missing, anomaly_name(clients::AnomalyKind::lost)) == 0)
+    return 0;
+  std::fflush(stdout);
+  std::fputs(
+      "wavetank: The result is inconclusive, because a lost record would not show. End the history with an "
+      "audit, or give --allow unchecked-loss.\n",
+      stderr);
+  return kExitInconclusive;
 }
 
 }  // namespace wt::harness::cli

@@ -44,7 +44,7 @@ constexpr const char* kConvertExamples =
     "Exit codes:\n"
     "  0  The scenario has the faults and results of the recording. Notes name what it leaves out.\n"
     "  1  The check of --shrink does not fail or cannot be told, so the whole scenario was written.\n"
-    "  3  It was written, but its results differ, or it lacks a fault or what is listed as 'missing'.\n"
+    "  3  It was written, but does not reproduce the recording, or does so only in part.\n"
     "  4  The recording is missing, damaged or partial, or the scenario cannot be written.";
 
 void add_convert(CLI::App& app, ConvertArguments& out) {
@@ -173,7 +173,14 @@ void add_scenario_commands(CLI::App& app, Arguments& out) {
       "Examples:\n  wavetank judge history.jsonl\n  wavetank judge - < history.jsonl\n"
       "\n"
       "A history has one JSON object per line, in the order of the events.\n"
-      "The exit code is 0 if all checks pass, 4 if the history is damaged, and 5 if a safety check fails.");
+      "The exit code is 0 if all checks pass, 4 if the history is damaged, 5 if a safety check fails,\n"
+      "and 11 if the history has too little information to check for lost records.");
+  judge_app
+      .add_option_function<std::string>(
+          "--allow", [&out](const std::string&) { out.judge.allows_unchecked_loss = true; },
+          "With unchecked-loss, pass a history that is partial on purpose")
+      ->check(CLI::IsMember({"unchecked-loss"}))
+      ->option_text("NAME");
   judge_app.add_option("file", out.judge.file, "The history; '-' is standard input")->required();
   judge_app.add_flag("--json", out.judge.json, "Print the result as one JSON object");
   add_convert(app, out.convert);

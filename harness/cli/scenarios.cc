@@ -58,8 +58,10 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
                    problem.message().c_str());
       return {};
     }
-    if (inside.empty())
+    if (inside.empty()) {
       std::fprintf(stderr, "wavetank: there is no *.textproto in '%s'\n", printable(path).c_str());
+      return {};
+    }
     all.insert(all.end(), inside.begin(), inside.end());
   }
   std::vector<File> files;
@@ -252,6 +254,9 @@ int run(const RunArguments& arguments) {
   if (files.empty()) return kExitDamaged;
   if (arguments.record.ends_with(".textproto"))
     return failed(make_status(StatusCode::kInvalidArgument, "--record would write over a scenario file"),
+                  kExitUsage);
+  if (arguments.sockets && files.size() > 1)
+    return failed(make_status(StatusCode::kInvalidArgument, "run: with --sockets there is one file."),
                   kExitUsage);
   if (arguments.sockets) return run_behind_sockets(arguments, files.front());
   if (!arguments.record.empty() && files.size() > 1)

@@ -15,7 +15,7 @@
 #include "harness/host/system/signals.h"
 #include "sim/broker/settings.h"
 #include "sim/controller/names.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -71,18 +71,18 @@ void warn_of_other_shapes(cluster::Cluster& cluster, const std::vector<TopicArgu
     const std::string* const stored = topic->property(broker::kEntryFormatProperty);
     if (const std::string format = stored == nullptr ? "pulsar" : *stored;
         !wanted.entry_format.empty() && wanted.entry_format != format) {
-      warn_leniently(cluster.kernel(), "data.format." + wanted.name,
-                     absl::StrCat("--topic has no effect on '", wanted.name,
-                                  "', which the file of --data has with the entry format ", format, "."));
+      warn(cluster.kernel(), WarningKind::restart, "data.format." + wanted.name,
+           absl::StrCat("--topic has no effect on '", wanted.name,
+                        "', which the file of --data has with the entry format ", format, "."));
     }
     const auto factor = std::ssize(topic->partition(0)->replicas);
     if ((wanted.partitions <= 0 || wanted.partitions == topic->partition_count()) &&
         (wanted.replication_factor <= 0 || wanted.replication_factor == factor))
       continue;
-    warn_leniently(cluster.kernel(), "data.topic." + wanted.name,
-                   absl::StrCat("--topic has no effect on '", wanted.name,
-                                "', which the file of --data has with the partition count ",
-                                topic->partition_count(), " and the replication factor ", factor, "."));
+    warn(cluster.kernel(), WarningKind::restart, "data.topic." + wanted.name,
+         absl::StrCat("--topic has no effect on '", wanted.name,
+                      "', which the file of --data has with the partition count ", topic->partition_count(),
+                      " and the replication factor ", factor, "."));
   }
 }
 

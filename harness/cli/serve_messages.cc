@@ -125,7 +125,7 @@ void ProblemTeller::tell(const Problems& problems) {
 
 bool has_ended_well(Kernel& kernel) {
   const Warnings& warnings = kernel.warnings();
-  if (warnings.failures() > 0) (void)complain(printable(strict_refusal(warnings.last_failure())));
+  if (warnings.failures() > 0) (void)complain(printable(warnings.last_failure()));
   return !kernel.finding() && warnings.failures() == 0;
 }
 

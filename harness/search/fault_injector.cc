@@ -8,6 +8,7 @@
 #include "harness/core/diagnosis/client_defects.h"
 #include "harness/core/simulation/campaign_notes.h"
 #include "harness/core/simulation/rule_request.h"
+#include "harness/process/faults/counted.h"
 #include "sim/clients/pulsar_connection.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/storage_services.h"
@@ -44,6 +45,8 @@ json::value FaultInjector::execute(const json::object& command) {
 }
 
 Status FaultInjector::add_rule(std::size_t index, const Fault& fault) {
+  // The lists of faults do not know the cluster's options, so such a fault is merely one that does not fire.
+  if (fault.kind == faults::Kind::point && !faults::can_act(cluster().options(), fault)) return ok_status();
   const StatusOr<json::object> request = rule_request(faults::rule_of(fault));
   if (!request.ok()) return request.status();
   const json::value response = execute(*request);
@@ -55,6 +58,7 @@ Status FaultInjector::add_rule(std::size_t index, const Fault& fault) {
 }
 
 Status FaultInjector::arm(const std::vector<Fault>& faults) {
+  if (!faults.empty()) cluster().rules().set_disturbed(true);
   for (const Fault& fault : faults) {
     armed_.push_back({fault});
     if (Status added = add_rule(armed_.size() - 1, fault); !added.ok()) return added;
@@ -77,6 +81,7 @@ void FaultInjector::disarm() {
 
 void FaultInjector::clear() {
   disarm();
+  if (!armed_.empty()) cluster().rules().set_disturbed(false);
   armed_.clear();
 }
 

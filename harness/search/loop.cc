@@ -207,15 +207,14 @@ class SearchLoop {
     if (settings_.is_interrupted()) return summary.doubts.push_back(sentence);
     const std::string advice =
         absl::StrCat(" Raise ", settings_.option("time"), " or ", settings_.option("jobs"));
-    if (settings_.front_end == FrontEnd::campaign && has_untried_kind())
-      return summary.doubts.push_back(sentence + advice + ".");
+    const std::string doubt =
+        sentence + advice + (settings_.front_end == FrontEnd::campaign ? "." : ", or see --allow untried.");
+    if (has_untried_kind()) return summary.doubts.push_back(doubt);
     if (first.is_in_outage_stage) return summary.unseen.push_back(sentence + advice + ".");
     // A campaign's last runs are for the cluster's own points and for random pairs.
     if (first.has(faults::Subject::cluster) || plan_.is_random_list(*sweep_.untried().begin()))
       return summary.limits.push_back(sentence + advice + ".");
-    if (summary.is_of_tests()) return summary.doubts.push_back(sentence + advice + ".");
-    summary.doubts.push_back(sentence + advice +
-                             (settings_.front_end == FrontEnd::command ? ", or see --allow untried." : "."));
+    summary.doubts.push_back(doubt);
   }
 
   const Plan& plan_;

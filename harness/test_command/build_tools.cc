@@ -5,7 +5,6 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_replace.h>
 #include <re2/re2.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -25,6 +24,7 @@
 #include "harness/process/supervisor/workspace.h"
 #include "harness/test_command/frameworks/test_report.h"
 #include "harness/test_command/run_facts.h"
+#include "harness/test_command/run_outside.h"
 #include "harness/test_command/surefire.h"
 #include "harness/test_command/test_terminal.h"
 
@@ -40,7 +40,7 @@ constexpr const char* kLauncher = "/bin/java";
 
 // Gradle checks that a task's `executable` is that of its toolchain. So the real Java starts, and the
 // preloaded shim passes it to the launcher. One worker at a time gets its `stop` without waiting for another.
-// A task that starts a program may be a test, or may generate files that --isolated would drop.
+// A task that starts a program may be a test, or may generate files that would stay private.
 constexpr const char* kGradleLauncherScript = R"(def folder = System.getProperty('wavetank.launcher')
 def named = startParameter.taskNames.collect { it.replaceAll('.*:', '') }
 def launch = { task ->
@@ -188,23 +188,9 @@ void use_launcher(Tool tool, Words& command, const std::string& folder) {
   }
 }
 
-int run_outside(const Words& command) {
-  StatusOr<Child> child = Child::start(command, {});
-  if (!child.ok()) {
-    tell_user(std::string(message_of(child.status())));
-    return kExitNotFound;
-  }
-  while (!child->exit_code() && ending_signal() == 0) {
-    siginfo_t ended{};
-    ::waitid(P_ALL, 0, &ended, WEXITED | WNOWAIT);
-  }
-  const int code = child->end();
-  return ending_signal() != 0 ? 128 + ending_signal() : code;
-}
-
 }  // namespace
 
-std::optional<int> run_with_build_tool(const TestRun& run) {
+std::optional<int> run_with_build_tool(const TestRun& run, OutputReader* reader) {
   namespace fs = std::filesystem;
   const auto dashes = std::ranges::find(run.command, "--");
   const bool serves = starts_as(run.command, "wavetank", "serve") && dashes != run.command.end();
@@ -219,27 +205,25 @@ std::optional<int> run_with_build_tool(const TestRun& run) {
   std::ofstream(folder + kLauncher) << launcher_script(run, serve, tool, mark);
   fs::permissions(folder + kLauncher, fs::perms::owner_all);
   use_launcher(tool, command, folder);
-  if (tool == Tool::gradle && run.is_isolated)
+  if (tool == Tool::gradle && run.has_private_files())
     command.insert(command.begin() + 1, "-Dwavetank.isolated=true");
 
-  int code = run_outside(command);
-  if (ending_signal() != 0 || code == kExitNotFound) return code;
+  int code = run_outside(command, run.debugger.empty() ? reader : nullptr);
+  if (ending_signal() != 0 || code == kExitNoCommand) return code;
   RunFacts facts;
-  if (tool == Tool::maven)
-    facts.warnings.insert(check_for_real_time(command, fs::last_write_time(folder + kLauncher)));
+  if (tool == Tool::maven) {
+    const std::string warning = check_for_real_time(command, fs::last_write_time(folder + kLauncher));
+    facts.has_real_time_tests = !warning.empty();
+    facts.warnings.insert(warning);
+  }
   if (tool == Tool::cargo && runs_doctests_itself(command))
     facts.warnings.insert(
         "Any tests in the documentation ran in real time, because Cargo is older than 1.89.");
-  if (!fs::exists(mark)) {
-    const std::string problem = "No test has run in the simulation.";
-    // Release 0.7.0 passes such a command of Cargo or Gradle.
-    if (tool == Tool::cargo || tool == Tool::gradle) {
-      facts.warnings.insert(problem);
-    } else {
-      tell_user(problem +
-                (tool == Tool::maven ? " Surefire must fork, and the POM must not set its jvm." : ""));
-      if (code == 0) code = kExitNotSimulated;
-    }
+  if (!fs::exists(mark) && !run.allowed.contains(kAllowNoTest)) {
+    tell_user(
+        absl::StrCat("No test has run in the simulation.",
+                     tool == Tool::maven ? " Surefire must fork, and the POM must not set its jvm." : ""));
+    if (code == 0) code = kExitNotSimulated;
   }
   facts.warnings.erase("");
   facts.save(run.folder);

@@ -11,7 +11,7 @@
 namespace wt::harness::launch {
 
 // Returns the exit code, or nothing if the command is no build tool. It may throw a process::Problem.
-std::optional<int> run_with_build_tool(const TestRun& run);
+std::optional<int> run_with_build_tool(const TestRun& run, OutputReader* reader);
 // Returns the command that repeats a run. Go deletes the program that it gives to `go test -exec`.
 std::vector<std::string> lasting_command(const std::vector<std::string>& command);
 

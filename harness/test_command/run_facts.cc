@@ -14,6 +14,11 @@ namespace {
 enum FactTag : char {
   tag_clusters = 'c',
   tag_requests = 'r',
+  tag_simulated_calls = 's',
+  tag_hidden_server = 'h',
+  tag_real_time = 't',
+  tag_private_file = 'v',
+  tag_removed_file = 'x',
   tag_warning = 'w',
   tag_cluster_warning = 'k',
   tag_note = 'f',
@@ -49,6 +54,11 @@ void RunFacts::save(const std::filesystem::path& folder) const {
   const auto write = [&file](FactTag tag, const std::string& text) { file.put(tag) << text << '\0'; };
   write(tag_clusters, std::to_string(clusters));
   write(tag_requests, std::to_string(requests));
+  write(tag_simulated_calls, std::to_string(simulated_calls));
+  if (has_hidden_server) write(tag_hidden_server, "");
+  if (has_real_time_tests) write(tag_real_time, "");
+  for (const auto& [path, is_removed] : private_files)
+    write(is_removed ? tag_removed_file : tag_private_file, path);
   for (const std::string& warning : warnings) write(tag_warning, warning);
   for (const std::string& warning : cluster_warnings) write(tag_cluster_warning, warning);
   for (const std::string& note : notes) write(tag_note, note);
@@ -67,6 +77,11 @@ RunFacts RunFacts::sum_in(const std::filesystem::path& folder) {
     for (std::string text; file.get(tag) && std::getline(file, text, '\0');) {
       if (tag == tag_clusters) sum.clusters += std::stoll(text);
       if (tag == tag_requests) sum.requests += std::stoll(text);
+      if (tag == tag_simulated_calls) sum.simulated_calls += std::stoll(text);
+      if (tag == tag_hidden_server) sum.has_hidden_server = true;
+      if (tag == tag_real_time) sum.has_real_time_tests = true;
+      if (tag == tag_private_file || tag == tag_removed_file)
+        sum.private_files[text] = tag == tag_removed_file;
       if (tag == tag_warning) sum.warnings.insert(text);
       if (tag == tag_cluster_warning) sum.cluster_warnings.insert(text);
       if (tag == tag_note) sum.notes.insert(text);

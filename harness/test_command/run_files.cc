@@ -1,6 +1,7 @@
 #include "harness/test_command/run_files.h"
 
 #include <absl/strings/str_cat.h>
+#include <re2/re2.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,6 +11,7 @@
 #include "harness/host/system/files.h"
 #include "harness/host/system/kept_recordings.h"
 #include "harness/process/supervisor/overlay.h"
+#include "harness/test_command/runner_reports.h"
 #include "harness/test_command/test_terminal.h"
 #include "sim/kernel/hash.h"
 
@@ -75,9 +77,61 @@ bool fold_fullest_folder(std::map<std::string, std::int64_t>& files) {
   return true;
 }
 
+// Takes each path with whether it was removed, and returns a few lines, each behind a line break.
+std::string list_files(const std::map<std::string, bool>& files) {
+  constexpr std::size_t kMaxLines = 12;
+  std::map<std::string, std::int64_t> shown;
+  for (const auto& file : files) shown[file.first] = 1;
+  while (shown.size() > kMaxLines && fold_fullest_folder(shown)) {
+  }
+  std::string lines;
+  for (const auto& [path, count] : shown) {
+    absl::StrAppend(&lines, "\n  ", printable(path));
+    if (path.ends_with('/')) {
+      absl::StrAppend(&lines, " (", counted(count, "file"), ", such as ",
+                      printable(files.lower_bound(path)->first.substr(path.size())), ")");
+    } else if (files.at(path)) {
+      lines += " (removed)";
+    }
+  }
+  return lines;
+}
+
+// Tools write these in every run, and nobody looks for them afterwards.
+bool is_cache(const std::string& path) {
+  static const RE2 kCache(
+      R"(^/dev/shm/|/(?:\.pytest_cache|__pycache__|\.hypothesis|\.cache|\.mypy_cache|\.npm|\.vite[\w-]*|\.gradle)"
+      R"(|go/telemetry|CTest(?:CostData|Checkpoint)\.txt)(?:/|$))");
+  return RE2::PartialMatch(path, kCache);
+}
+
+// See process/supervisor/overlay.h for the claims.
+void list_private_files(const fs::path& simulation, const std::set<std::string>& delivered, RunFacts& facts) {
+  constexpr std::size_t kMaxFiles = 20'000;
+  const std::string claims = simulation / WT_OVERLAY_CLAIMS;
+  const std::string copies = simulation / WT_OVERLAY_COPIES;
+  std::error_code error;
+  for (fs::recursive_directory_iterator claim(claims, error);
+       claim != fs::end(claim) && facts.private_files.size() < kMaxFiles; claim.increment(error)) {
+    const std::string path = claim->path().string().substr(claims.size());
+    if (!claim->is_regular_file(error) || is_cache(path) ||
+        (path.ends_with(".wtj") && !fs::exists(copies + path, error)))
+      continue;
+    const auto below = delivered.lower_bound(path + "/");
+    const bool has_report =
+        delivered.contains(path) || (below != delivered.end() && below->starts_with(path + "/"));
+    if (fs::exists(fs::symlink_status(copies + path, error))) {
+      facts.private_files[path] = false;
+    } else if (!has_report && fs::exists(fs::symlink_status(path, error))) {
+      facts.private_files[path] = true;
+    }
+  }
+}
+
 }  // namespace
 
-void collect_private_files(const TestRun& run, const fs::path& simulation, const std::string& recordings) {
+void collect_private_files(const TestRun& run, const fs::path& simulation, const std::string& recordings,
+                           RunFacts& facts) {
   const fs::path copies = simulation / WT_OVERLAY_COPIES;
   std::error_code ignored;
   for (const fs::path& file : entries_of(copies.string() + recordings)) {
@@ -85,6 +139,10 @@ void collect_private_files(const TestRun& run, const fs::path& simulation, const
     move_tree(file, recordings / file.filename());
     prune_recordings(recordings / file.filename());
   }
+  const std::set<std::string> delivered = run.files == FileMode::isolated
+                                              ? std::set<std::string>()
+                                              : deliver_reports(copies, run.command, facts.warnings);
+  list_private_files(simulation, delivered, facts);
   move_tree(copies, run.private_files());
   const fs::path of_run = run.private_files().string() + WT_RUN_FOLDER;
   for (const fs::path& entry : entries_of(simulation)) {
@@ -95,7 +153,11 @@ void collect_private_files(const TestRun& run, const fs::path& simulation, const
 }
 
 // A repeated run must print the same name, and so replaces the earlier files.
-void keep_private_files(const TestRun& run) {
+void keep_private_files(const TestRun& run, const RunFacts& facts, bool has_failed) {
+  if (!has_failed && facts.private_files.empty()) return;
+  if (!facts.private_files.empty())
+    tell_user("note: The run's changes to these files stay private, unless you give --real-files:" +
+              list_files(facts.private_files));
   if (entries_of(run.private_files()).empty()) return;
   std::error_code error;
   const std::uint64_t key =
@@ -113,23 +175,13 @@ void keep_private_files(const TestRun& run) {
 }
 
 std::string list_real_files(const RealFiles& files) {
-  constexpr std::size_t kMaxLines = 12;
-  std::map<std::string, std::int64_t> shown;
+  std::map<std::string, bool> shown;
   std::error_code ignored;
   for (const auto& [path, is_new] : files) {
-    if (!is_new || fs::exists(fs::symlink_status(path, ignored))) shown[path] = 1;
+    const bool exists = fs::exists(fs::symlink_status(path, ignored));
+    if (!is_new || exists) shown[path] = !exists;
   }
-  while (shown.size() > kMaxLines && fold_fullest_folder(shown)) {
-  }
-  std::string lines;
-  for (const auto& [path, count] : shown) {
-    absl::StrAppend(&lines, "\n  ", printable(path));
-    if (path.ends_with('/'))
-      absl::StrAppend(&lines, " (", counted(count, "file"), ", such as ",
-                      printable(files.lower_bound(path)->first.substr(path.size())), ")");
-    if (!fs::exists(fs::symlink_status(path, ignored))) lines += " (removed)";
-  }
-  return lines;
+  return list_files(shown);
 }
 
 void name_real_files(const std::string& own, const std::string& earlier) {
@@ -139,7 +191,7 @@ void name_real_files(const std::string& own, const std::string& earlier) {
                              : "note: Earlier seeds have left these files:" + earlier);
   if (!own.empty() || !earlier.empty())
     tell_user(
-        "note: A file from one run can change the next. With --isolated, every run starts from the same "
+        "note: A file from one run can change the next. Without --real-files, every run starts from the same "
         "files.");
 }
 

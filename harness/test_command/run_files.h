@@ -9,12 +9,13 @@
 
 namespace wt::harness::launch {
 
-// Moves what an isolated simulation has written to TestRun::private_files(). Its recordings go to the real
-// folder `recordings`, because its output names them there.
+// Moves what a simulation has written to TestRun::private_files(), and lists it in the facts. Reports become
+// real. So do the recordings in the folder `recordings`, because the run's output names them there.
 void collect_private_files(const TestRun& run, const std::filesystem::path& simulation,
-                           const std::string& recordings);
-// Gives the private files of a failed run a lasting folder, and names that.
-void keep_private_files(const TestRun& run);
+                           const std::string& recordings, RunFacts& facts);
+// Gives the private files of a run a lasting folder, and names them and that. After a pass it does so only if
+// the run has changed more than caches and its temporary folder.
+void keep_private_files(const TestRun& run, const RunFacts& facts, bool has_failed);
 
 // Returns a few lines, each behind a line break, for the changes that a later run can see.
 std::string list_real_files(const RealFiles& files);

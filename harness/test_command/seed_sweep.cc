@@ -63,26 +63,6 @@ std::string first_difference(const TestRun& first, const TestRun& second) {
   return found.empty() ? "Their output is the same." : found;
 }
 
-// Most runners only count their reruns. Their probes have the names, so the seed runs once more with those.
-std::set<std::string> failed_tests_of(const TestRun& seed) {
-  TestRun probed = seed.sibling(seed.seed, absl::StrCat("probed-", seed.seed));
-  probed.is_isolated = true;
-  const RunPlan plan{.choice = {.task = TestTask::run_all}, .limit_ns = seed.wait_limit_s * kSecond_ns};
-  plan.save(probed.folder);
-  run_apart(probed);
-  std::set<std::string> names;
-  for (const Simulation& simulation : Simulation::all_in(probed.folder, plan.choice)) {
-    for (const TestProgram& program : simulation.programs) {
-      for (const ReportedTest& test : program.tests) {
-        if (test.ending.has_failed()) names.insert(test.name);
-      }
-    }
-  }
-  std::error_code ignored;
-  std::filesystem::remove_all(probed.folder, ignored);
-  return names;
-}
-
 }  // namespace
 
 int run_seed(const TestRun& run, const std::string& repeat_line) {
@@ -139,15 +119,24 @@ void report_failed_seed(const TestRun& run, std::uint64_t passed, SweepTally& ta
   if (ending_signal() != 0) return;
   for (const std::string& note : facts.shown_notes()) tell_user("note: " + note);
   name_real_files(list_real_files(facts.real_files), list_real_files(tally.real_files()));
-  keep_private_files(run);
+  keep_private_files(run, facts, true);
+}
+
+void drop_passed_seed(const TestRun& run, bool is_last) {
+  if (is_last) keep_private_files(run, RunFacts::sum_in(run.folder), false);
+  std::error_code ignored;
+  std::filesystem::remove_all(run.folder, ignored);
 }
 
 void repeat_failure(const TestRun& run, int code) {
   const TestRun again = run.sibling(run.seed, "again");
   if (const std::optional<RunPlan> plan = RunPlan::find_in(run.folder)) plan->save(again.folder);
   tell_user("Running that seed once more.");
-  const int second_code = run_apart(again);
+  int second_code = run_apart(again);
   if (ending_signal() != 0) return;
+  std::ifstream output(again.output_file());
+  if (second_code == 0 && !run.allowed.contains(kAllowHiddenFailure) && RunnerSummary::of(output).has_failure)
+    second_code = kExitMissed;
   if (second_code == code) return tell_user("It has failed again.");
   tell_user(
       absl::StrCat("warning: The failure did not recur, so the Repeat line may not show it. The first run "
@@ -156,27 +145,23 @@ void repeat_failure(const TestRun& run, int code) {
 }
 
 int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
-  constexpr std::int64_t kMaxProbedSeeds = 10;
   const TestRun first = run;
-  std::int64_t probed_seeds = 0;
   SweepTally tally;
   int code = 0;
+  RunVerdict verdict;
   const auto take = [&](const TestRun& seed, int its_code) {
     run = seed;
-    code = its_code;
+    verdict = its_code == 0 ? tally.add_pass(seed) : RunVerdict();
+    code = verdict.hidden_failure.empty() ? its_code : kExitMissed;
     if (code != 0) return false;
-    if (tally.add_pass(seed) && ++probed_seeds <= kMaxProbedSeeds)
-      tally.add_hidden_failures(failed_tests_of(seed), seed.seed);
-    std::error_code ignored;
-    std::filesystem::remove_all(seed.folder, ignored);
+    drop_passed_seed(seed, seed.seed - first.seed + 1 == count);
     return true;
   };
   try_seeds(first, count, jobs, {.prepare = nullptr, .take = take});
-  if (code == 0) {
-    tally.print_summary("Their delays were at most 20 ms, and --max-delay 1s adds longer ones.");
-    return 0;
-  }
+  if (code == 0)
+    return tally.conclude("Their delays were at most 20 ms, and --max-delay 1s adds longer ones.");
   report_failed_seed(run, run.seed - first.seed, tally);
+  verdict.print();
   if (ending_signal() == 0) repeat_failure(run, code);
   return code;
 }

@@ -21,6 +21,8 @@ int run_seed(const TestRun& run, const std::string& repeat_line);
 void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const SeedSteps& steps);
 // Prints its output, and names what it has left.
 void report_failed_seed(const TestRun& run, std::uint64_t passed, SweepTally& tally);
+// Removes its folder. The private files of a sweep's last seed stand for those of all.
+void drop_passed_seed(const TestRun& run, bool is_last);
 void repeat_failure(const TestRun& run, int code);
 
 // Reports the lowest seed that fails, leaves it in `run`, and returns its exit code.

@@ -24,14 +24,11 @@ void SweepTally::warn_of_absent_servers(const RunFacts& facts) {
                            ". If they need a server there, start it with --postgres URL or --peer."));
 }
 
-void SweepTally::add_hidden_failures(const std::set<std::string>& tests, std::uint64_t seed) {
-  constexpr std::size_t kMaxNamed = 1000;
-  for (const std::string& test : tests) {
-    if (hidden_failures_.size() < kMaxNamed) hidden_failures_.try_emplace(test, seed);
-  }
+void SweepTally::add_doubt(const std::string& doubt) {
+  own_doubts_.push_back(doubt);
 }
 
-bool SweepTally::add_pass(const TestRun& seed, const std::optional<ReportedPass>& reported) {
+RunVerdict SweepTally::add_pass(const TestRun& seed, const std::optional<ReportedPass>& reported) {
   const RunFacts facts = RunFacts::sum_in(seed.folder);
   std::ifstream output(seed.output_file());
   RunnerSummary runner = RunnerSummary::of(output, [this](const std::string& line) {
@@ -45,7 +42,9 @@ bool SweepTally::add_pass(const TestRun& seed, const std::optional<ReportedPass>
     if (!reported->failed_tests.empty()) runner.failed_tests = reported->failed_tests;
     runner.has_failure = runner.has_failure || !runner.failed_tests.empty();
   }
-  add_hidden_failures(runner.failed_tests, seed.seed);
+  RunVerdict verdict = judge_.judge(seed, runner, facts);
+  if (!verdict.hidden_failure.empty()) return verdict;
+  for (const std::string& doubt : verdict.doubts) doubts_.try_emplace(doubt, seed.seed);
   if (runner.skipped > 0) warn_of_absent_servers(facts);
   for (const std::string& warning : facts.warnings) warn_once(warning);
   for (const std::string& warning : facts.cluster_warnings) warn_once(warning);
@@ -57,47 +56,41 @@ bool SweepTally::add_pass(const TestRun& seed, const std::optional<ReportedPass>
   skipped_tests_ += runner.skipped;
   if (!runner.passed) go_packages_ += runner.go_packages.value_or(0);
   if (facts.clusters == 0) ++seeds_without_cluster_;
-  if (facts.clusters > 0 && facts.requests == 0) ++seeds_without_client_;
+  if (facts.clusters > 0 && facts.requests == 0 && facts.simulated_calls == 0) ++seeds_without_client_;
   if (!runner.passed && !runner.go_packages) ++seeds_without_count_;
-  if (runner.has_failure)
-    ++seeds_with_failure_;
-  else if ((runner.passed ? runner.passed : runner.go_packages) == 0)
-    ++seeds_without_test_;
-  return runner.has_failure && runner.failed_tests.empty();
+  if (runner.has_failure) ++seeds_with_failure_;
+  return verdict;
 }
 
-void SweepTally::print_summary(const std::string& delays) const {
+int SweepTally::conclude(const std::string& delays) const {
   const auto share = [this](std::int64_t count) {
     return absl::StrCat(count, " of ", counted(seeds_, "seed"));
   };
   if (seeds_with_failure_ > 0)
-    tell_user("warning: In " + share(seeds_with_failure_) +
-              ", a test has failed, but the command has exited with 0. A retry or a pipe hides that. For a "
-              "pipe, use bash -o pipefail.");
-  for (const auto& [test, seed] : hidden_failures_)
-    tell_user(
-        absl::StrCat("warning: ", printable(test), " has failed under seed ", seed, ", which has passed."));
+    tell_user("note: In " + share(seeds_with_failure_) + ", a test has failed, which --allow accepts.");
   if (seeds_without_client_ > 0)
     tell_user("warning: In " + share(seeds_without_client_) +
               ", no client of Kafka or Pulsar came to a cluster's socket. The tests may have skipped or have "
               "another "
               "address, or a tool may have reported a cached result.");
-  if (seeds_without_test_ > 0)
-    tell_user("warning: In " + share(seeds_without_test_) + ", the runner skipped all tests or found none.");
   if (seeds_without_cluster_ > 0)
     tell_user(
         "warning: " + share(seeds_without_cluster_) +
         " started no cluster. The tests may have skipped, or a tool may have reported a cached result.");
+  const bool is_pass = doubts_.empty() && own_doubts_.empty();
   std::string text = absl::StrCat(seeds_ == 1 ? "The seed has" : absl::StrCat("All ", seeds_, " seeds have"),
-                                  " passed. In all: ");
+                                  is_pass ? " passed" : " ended", ". In all: ");
   if (go_packages_ > 0) absl::StrAppend(&text, counted(go_packages_, "Go package"), " tested, ");
-  if (tests_ > 0 || seeds_without_test_ > 0)
+  if (tests_ > 0 || skipped_tests_ > 0)
     absl::StrAppend(&text, counted(tests_, "test"), " passed, ", skipped_tests_, " skipped, ");
   absl::StrAppend(&text, counted(sum_.clusters, "cluster"), " and ", counted(sum_.requests, "request"), ".");
   if (go_packages_ > 0) text += " Go counts its tests and skips only with -v.";
   if (seeds_without_count_ > 0)
     absl::StrAppend(&text, " The runner gave no count of its tests in ", share(seeds_without_count_), ".");
   tell_user(text + " " + delays);
+  for (const auto& [doubt, seed] : doubts_) tell_user(absl::StrCat("inconclusive: Seed ", seed, ": ", doubt));
+  for (const std::string& doubt : own_doubts_) tell_user("inconclusive: " + doubt);
+  return is_pass ? 0 : kExitInconclusive;
 }
 
 }  // namespace wt::harness::launch

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/test_command/run_facts.h"
+#include "harness/test_command/run_verdict.h"
 #include "harness/test_command/test_run.h"
 
 namespace wt::harness::launch {
@@ -21,23 +22,25 @@ struct ReportedPass {
 
 class SweepTally {
  public:
-  // The seed's output has the counts unless a framework has `reported` them. It prints the warnings that are
-  // new, and returns whether a test has failed that it cannot name.
-  bool add_pass(const TestRun& seed, const std::optional<ReportedPass>& reported = {});
-  void add_hidden_failures(const std::set<std::string>& tests, std::uint64_t seed);
+  // Takes a seed whose command has exited with 0, and prints the warnings that are new. Its output has the
+  // counts unless a framework has `reported` them. A hidden failure keeps it out of the sums.
+  RunVerdict add_pass(const TestRun& seed, const std::optional<ReportedPass>& reported = {});
+  void add_doubt(const std::string& doubt);
   void warn_once(const std::string& warning);
-  void print_summary(const std::string& delays) const;
+  // Prints the sums and the doubts, and returns the exit code.
+  int conclude(const std::string& delays) const;
   const RealFiles& real_files() const { return sum_.real_files; }
 
  private:
   void warn_of_absent_servers(const RunFacts& facts);
 
   RunFacts sum_;
-  std::map<std::string, std::uint64_t> hidden_failures_;  // The first seed of each test.
+  RunJudge judge_;
+  std::map<std::string, std::uint64_t> doubts_;  // The first seed of each.
+  std::vector<std::string> own_doubts_;
   std::int64_t seeds_without_client_ = 0;
   std::int64_t seeds_ = 0;
   std::int64_t seeds_without_cluster_ = 0;
-  std::int64_t seeds_without_test_ = 0;
   std::int64_t seeds_with_failure_ = 0;
   std::int64_t seeds_without_count_ = 0;
   std::int64_t tests_ = 0;

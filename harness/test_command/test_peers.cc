@@ -156,7 +156,7 @@ int prepare_database(const TestRun& run) {
   TestRun own;
   own.command = postgres_of(run).offline_preparation();
   own.date_ns = std::max(run.date_ns - 10 * kMinute_ns, kSecond_ns);
-  own.is_isolated = true;
+  own.files = FileMode::isolated;
   own.folder = run.folder.parent_path() / "initdb";
   std::filesystem::create_directory(own.folder);
   const int code = run_in_simulation(own);
@@ -164,7 +164,7 @@ int prepare_database(const TestRun& run) {
   if (code != 0)
     throw process::Problem{"process.start", "cannot run, because PostgreSQL has not created its database."};
   const std::string made = own.private_files().string() + WT_RUN_FOLDER;
-  process::Postgres::write_settings(made, process::Postgres::kConnectionsOfTest);
+  process::Postgres::write_settings(made);
   std::filesystem::rename(made + "/" + process::Postgres::kName, run.prepared_database());
   return 0;
 }

@@ -16,6 +16,7 @@
 #include "harness/process/supervisor/shared_lines.h"
 #include "harness/process/supervisor/spawn.h"
 #include "harness/process/supervisor/supervisor.h"
+#include "harness/test_command/frameworks/runner_summary.h"
 #include "harness/test_command/gradle_link.h"
 #include "harness/test_command/run_files.h"
 #include "harness/test_command/surefire.h"
@@ -40,7 +41,7 @@ process::Variables whole_environment() {
 // The supervisor's host. It has no cluster and no faults, so its clock goes straight to what is due.
 class TestHost final : public process::Surroundings, public process::Terminal {
  public:
-  explicit TestHost(const TestRun& run) : run_(run), now_ns_(run.date_ns) {}
+  TestHost(const TestRun& run, OutputReader* reader) : run_(run), reader_(reader), now_ns_(run.date_ns) {}
   int run();
 
   TimeNs now_ns() const override { return now_ns_; }
@@ -61,14 +62,18 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   }
   bool failed() const override { return failure_.has_value(); }
 
-  void print(int descriptor, std::string_view text) override { terminal_.print(descriptor, text); }
+  void print(int descriptor, std::string_view text) override {
+    terminal_.print(descriptor, text);
+    if (reader_ != nullptr) reader_->take(descriptor, text);
+  }
   std::optional<std::string> read(bool is_needed) override { return terminal_.read(is_needed); }
   bool connect_to_tool(std::int64_t port) override {
     return is_gradle_worker_ && gradle_.connect(port, now_ns_);
   }
   void send_to_tool(std::string_view bytes) override { gradle_.send(bytes, now_ns_); }
   void note_real_file(const std::string& path, bool is_new) override;
-  void note_counts(std::int64_t clusters, std::int64_t requests) override {
+  void note_counts(std::int64_t clusters, std::int64_t requests, std::int64_t simulated_calls) override {
+    facts_.simulated_calls = simulated_calls;
     facts_.clusters = clusters;
     facts_.requests = requests;
   }
@@ -86,6 +91,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
     constexpr std::size_t kMaxPorts = 10;
     if (facts_.refused_ports.size() < kMaxPorts) facts_.refused_ports.insert(port);
   }
+  void note_hidden_server() override { facts_.has_hidden_server = true; }
   void warn_at_once(const std::string& text) override {
     tell_user("warning: " + text);
     note_cluster_warning(text);
@@ -115,6 +121,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   int conclude(const process::Service& command) const;
 
   const TestRun& run_;
+  OutputReader* const reader_;
   TimeNs now_ns_;
   // The time that a test skips with advance() does not count towards the limit of a search.
   DurationNs advanced_ns_ = 0;
@@ -126,7 +133,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
   RunFacts facts_;
   std::map<int, std::string> open_runs_;  // by process id
   std::optional<Watch> search_;
-  std::string recordings_;  // Their real folder, if the run is isolated.
+  std::string recordings_;  // Their real folder, if the run has private files.
   std::optional<process::Problem> failure_;
   std::optional<process::OneProcessor> processor_{std::in_place};
   Clock::time_point placed_at_ = Clock::now();
@@ -142,7 +149,7 @@ class TestHost final : public process::Surroundings, public process::Terminal {
 };
 
 process::Sandbox TestHost::sandbox() {
-  if (!run_.is_isolated && !run_.has_peers()) return {};
+  if (!run_.has_private_files() && !run_.has_peers()) return {};
   process::Sandbox sandbox{.search_folder = snapshots_.workspace().next_folder(),
                            .working_folder = std::filesystem::current_path(),
                            .is_isolated = true};
@@ -169,9 +176,9 @@ process::ServiceSpec TestHost::spec() {
   spec.terminal = this;
   if (search_) spec.launch.adapter = &search_->probes();
   spec.launch.has_pauses = search_ && run_.max_delay_ms > 0;
-  spec.launch.has_real_files = !run_.is_isolated;
+  spec.launch.has_real_files = !run_.has_private_files();
   process::Variables& variables = spec.launch.variables;
-  if (run_.is_isolated) {
+  if (run_.has_private_files()) {
     std::error_code error;
     const std::filesystem::path recordings = recordings_folder("", error);
     if (!error) variables["WAVETANK_RECORDINGS"] = recordings_ = std::filesystem::canonical(recordings);
@@ -207,7 +214,6 @@ void TestHost::leave_facts(process::Service& command) {
   supervisor_->remove(command);
   facts_.warnings.merge(supervisor_->remarks().warnings);
   facts_.warnings.merge(process::SharedLines(supervisor_->folder() + kPeerWarnings).all());
-  facts_.save(run_.folder);
   if (search_) {
     const process::Problem problem = failure_.value_or(process::Problem());
     const bool hangs = problem.check == process::kDeadlockCheck || problem.check == "process.stuck";
@@ -215,8 +221,9 @@ void TestHost::leave_facts(process::Service& command) {
         {command.exit_code, hangs, problem.what, now_ns_ - advanced_ns_ - run_.date_ns, facts_.requests},
         pauses_.log());
   }
-  if (run_.is_isolated && (!search_ || search_->plan().keeps_files))
-    collect_private_files(run_, supervisor_->folder(), recordings_);
+  if (run_.has_private_files() && (!search_ || search_->plan().keeps_files))
+    collect_private_files(run_, supervisor_->folder(), recordings_, facts_);
+  facts_.save(run_.folder);
 }
 
 bool TestHost::watch() {
@@ -331,16 +338,17 @@ std::vector<std::string> TestRun::options() const {
     words.insert(words.end(),
                  {"--max-delay", max_delay_ms % 1000 == 0 ? absl::StrCat(max_delay_ms / 1000, "s")
                                                           : absl::StrCat(max_delay_ms, "ms")});
-  } else if (is_isolated) {
-    words.emplace_back("--isolated");
   }
+  if (files != FileMode::private_but_reports)
+    words.emplace_back(files == FileMode::real ? "--real-files" : "--isolated");
+  for (const std::string& name : allowed) words.insert(words.end(), {"--allow", name});
   if (postgres) words.push_back(postgres->empty() ? "--postgres" : "--postgres=" + *postgres);
   for (const std::string& peer : peers) words.insert(words.end(), {"--peer", peer});
   return words;
 }
 
-int run_in_simulation(const TestRun& run) {
-  return TestHost(run).run();
+int run_in_simulation(const TestRun& run, OutputReader* reader) {
+  return TestHost(run, reader).run();
 }
 
 }  // namespace wt::harness::launch

@@ -7,17 +7,29 @@
 #include <string>
 #include <vector>
 
+#include <set>
+#include "harness/check/exit_codes.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::launch {
 
-// As with timeout(1), these lie above the codes that tests use.
-inline constexpr int kExitDeadlock = 124;
-inline constexpr int kExitNotSimulated = 125;
-inline constexpr int kExitNotFound = 127;
-
 // This option takes TestRun::folder. The `wavetank test` that has started this one then reports the run.
 inline constexpr const char* kLaunchedOption = "--launched";
+
+enum class FileMode : std::uint8_t {
+  private_but_reports,  // Only the runner's reports and coverage data become real.
+  isolated,
+  real,
+};
+
+// The names that --allow takes. docs/reference/outcomes.md describes each.
+inline constexpr const char* kAllowHiddenFailure = "hidden-failure";
+inline constexpr const char* kAllowNoTest = "no-test";
+inline constexpr const char* kAllowHiddenServer = "hidden-server";
+inline constexpr const char* kAllowRealTime = "real-time";
+inline constexpr const char* kAllowUntried = "untried";
+
+class OutputReader;
 
 struct TestRun {
   std::vector<std::string> command;
@@ -26,13 +38,15 @@ struct TestRun {
   std::string debugger;
   int spin_limit_s = 60;
   int wait_limit_s = 3600;
-  bool is_isolated = false;
-  std::int64_t max_delay_ms = 0;        // The run is isolated unless it is 0.
+  FileMode files = FileMode::private_but_reports;
+  std::set<std::string> allowed;
+  std::int64_t max_delay_ms = 0;
   std::optional<std::string> postgres;  // Its URL, which may be empty.
   std::vector<std::string> peers;
   // The run leaves its facts and its private files here. The folder above has what all runs share.
   std::filesystem::path folder;
 
+  bool has_private_files() const { return files != FileMode::real; }
   bool has_peers() const { return postgres || !peers.empty(); }
   std::filesystem::path output_file() const { return folder / "output"; }
   // It has the warning of a run that may poll for ever, whose output a sweep does not show.
@@ -55,8 +69,8 @@ struct Start {
   std::string folder = ".";
 };
 
-// Returns the command's exit code, or one of the above after saying why. Throws a process::Problem if
-// the run cannot start.
-int run_in_simulation(const TestRun& run);
+// Returns the command's exit code, or one of Wavetank's after saying why. Throws a process::Problem if
+// the run cannot start. The reader, if there is one, gets all that the command prints.
+int run_in_simulation(const TestRun& run, OutputReader* reader = nullptr);
 
 }  // namespace wt::harness::launch

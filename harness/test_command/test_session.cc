@@ -11,6 +11,7 @@
 #include "harness/process/supervisor/workspace.h"
 #include "harness/test_command/build_tools.h"
 #include "harness/test_command/run_files.h"
+#include "harness/test_command/run_verdict.h"
 #include "harness/test_command/test_peers.h"
 #include "harness/test_command/test_terminal.h"
 
@@ -28,22 +29,28 @@ int in_test_session(TestRun& run, const std::function<int()>& work) {
 }
 
 int run_once(const TestRun& run) {
-  const int code = run_for_session(run);
+  OutputReader reader;
+  const int code = run_for_session(run, &reader);
   const RunFacts facts = RunFacts::sum_in(run.folder);
   for (const std::string& warning : facts.warnings) tell_user("warning: " + warning);
-  if (code == 0 || ending_signal() != 0) return code;
-  for (const std::string& note : facts.shown_notes()) tell_user("note: " + note);
-  name_real_files(list_real_files(facts.real_files), "");
-  keep_private_files(run);
-  return code;
+  if (ending_signal() != 0) return code;
+  const RunVerdict verdict = code == 0 ? RunJudge().judge(run, reader.finish(), facts) : RunVerdict();
+  const bool has_failed = code != 0 || !verdict.hidden_failure.empty();
+  if (has_failed) {
+    for (const std::string& note : facts.shown_notes()) tell_user("note: " + note);
+    name_real_files(list_real_files(facts.real_files), "");
+  }
+  keep_private_files(run, facts, has_failed);
+  verdict.print();
+  return code != 0 ? code : verdict.exit_code();
 }
 
-int run_for_session(const TestRun& run) {
+int run_for_session(const TestRun& run, OutputReader* reader) {
   // A run ends with its job, even if that is killed.
   if (std::filesystem::exists(run.folder / "plan.json") && ::getsid(0) == ::getppid())
     signal_at_parent_end(SIGTERM);
-  const std::optional<int> code = run_with_build_tool(run);
-  return code ? *code : run_in_simulation(run);
+  const std::optional<int> code = run_with_build_tool(run, reader);
+  return code ? *code : run_in_simulation(run, reader);
 }
 
 }  // namespace wt::harness::launch

@@ -12,6 +12,6 @@ int in_test_session(TestRun& run, const std::function<int()>& work);
 // Reports all but the Repeat line.
 int run_once(const TestRun& run);
 // Runs the command once for a session, which has made TestRun::folder.
-int run_for_session(const TestRun& run);
+int run_for_session(const TestRun& run, OutputReader* reader = nullptr);
 
 }  // namespace wt::harness::launch

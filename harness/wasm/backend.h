@@ -47,6 +47,9 @@ class Backend final : public ControlBackend {
   }
   std::string overview(std::uint64_t after) override { return core_.overview(after); }
   std::string flush_recording() override { return core_.flush_recording(); }
+  std::string check_options(const std::vector<std::string>& arguments) override {
+    return core_.check_options(arguments);
+  }
 
  private:
   CoreBackend core_;

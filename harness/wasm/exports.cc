@@ -40,14 +40,14 @@ std::optional<int> run_command(std::vector<std::string> words) {
   if (arguments.command == Command::version) return cli::version();
   if (arguments.command == Command::serve) {
     StatusOr<cli::ServedData> data = cli::ServedData::open(arguments.serve.data);
-    if (!data.ok()) return cli::complain(message_of(data.status()), cli::kExitDamaged);
+    if (!data.ok()) return cli::complain(message_of(data.status()), kExitDamaged);
     StatusOr<std::unique_ptr<Server>> created = Server::create(std::move(arguments.serve), *std::move(data));
     if (!created.ok()) return cli::refuse_start(created.status());
     server = created->release();
     return std::nullopt;
   }
   if (arguments.command != Command::none)
-    return cli::complain("This command needs the native program for Linux.", cli::kExitUsage);
+    return cli::complain("This command needs the native program for Linux.", kExitUsage);
   std::fputs(arguments.out.c_str(), stdout);
   std::fputs(arguments.error.c_str(), stderr);
   return arguments.exit_code;

@@ -289,7 +289,7 @@ int Server::stop() {
     send_http(id, error_response(503, "stopped", "The control API is ending."));
   look(true);
   const int code = cli::has_ended_well(simulated_.kernel()) ? 0 : 1;
-  return saved.ok() ? code : cli::complain(printable(message_of(saved)), cli::kExitDamaged);
+  return saved.ok() ? code : cli::complain(printable(message_of(saved)), kExitDamaged);
 }
 
 // --- clients ---

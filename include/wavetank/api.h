@@ -896,6 +896,8 @@ struct AddRuleRequest {
   // Whether `kill_client` and `pause_client` start another instance of the client's process. The default is
   // false.
   std::optional<bool> restart{};
+  // Whether a test may pass although the rule never fires. The default is false.
+  std::optional<bool> may_stay_unused{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("point", self.point);
@@ -927,6 +929,7 @@ struct AddRuleRequest {
     visit("steps", self.steps);
     visit("answers", self.answers);
     visit("restart", self.restart);
+    visit("may_stay_unused", self.may_stay_unused);
   }
 };
 
@@ -1084,7 +1087,7 @@ struct GetRequestsRequest {
   std::optional<std::string> group{};
   // Only requests with a higher `number`. The default is 0.
   std::optional<std::int64_t> after{};
-  // The greatest number of requests to return. The default is 10000.
+  // The greatest number of requests to return. The default is 1000000.
   std::optional<std::int64_t> limit{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -1524,20 +1527,35 @@ struct RunProgramRequest {
   }
 };
 
+struct GetTestResultRequest {
+  // The ids of the rules that the test has added.
+  std::vector<std::int64_t> rules{};
+  // The value of `failures` before the test. The default is 0.
+  std::optional<std::int64_t> known_failures{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("rules", self.rules);
+    visit("known_failures", self.known_failures);
+  }
+};
+
 struct GetIncidentsRequest {
   // Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
   // generation_fence, static_member_fence, pulsar_producer_fence, leader_change, transaction_commit,
   // transaction_abort, loss, fault, refusal.
   std::optional<std::string> kind{};
-  // Only incidents of this topic.
+  // Only incidents of this topic, or of a transaction that has written to it.
   std::optional<std::string> topic{};
   // Only incidents of this client.
   std::optional<std::string> client_id{};
+  // Whether a list that lacks older incidents is returned, instead of an error. The default is false.
+  std::optional<bool> partial{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("kind", self.kind);
     visit("topic", self.topic);
     visit("client_id", self.client_id);
+    visit("partial", self.partial);
   }
 };
 
@@ -1546,10 +1564,13 @@ struct GetDeliveriesRequest {
   std::optional<std::string> reader{};
   // Only this topic.
   std::optional<std::string> topic{};
+  // Whether an account that lacks older entries is returned, instead of an error. The default is false.
+  std::optional<bool> partial{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("reader", self.reader);
     visit("topic", self.topic);
+    visit("partial", self.partial);
   }
 };
 
@@ -2561,7 +2582,7 @@ struct TransactionState {
 };
 
 struct TransactionList {
-  // All transactional ids whose coordinator is up.
+  // All transactional ids.
   std::vector<TransactionState> transactions{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -2819,7 +2840,7 @@ struct RuleList {
 struct AddedRule {
   // The id of the rule.
   std::int64_t rule{};
-  // It is present when the rule is accepted although it can never act.
+  // Why the rule can never act. Only a recording of 0.9.0 or earlier can have such a rule.
   std::optional<std::string> warning{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -2905,7 +2926,7 @@ struct RequestList {
   bool on{};
   // The matching requests, oldest first.
   std::vector<LoggedRequest> requests{};
-  // How many requests the log has dropped because it was full.
+  // How many requests the log has dropped because it was full. They all precede `after`.
   std::int64_t dropped{};
   // It is present when more requests match. Pass it as `after` to get them.
   std::optional<std::int64_t> next_after{};
@@ -3191,7 +3212,7 @@ struct WarningState {
 struct WarningList {
   // The warnings in the order of their first occurrence.
   std::vector<WarningState> warnings{};
-  // In strict mode, how often a warning could not be refused. Any such warning fails the run.
+  // How often a warning was an error that could not be refused. Any such warning fails the run.
   std::int64_t failures{};
   // The error that the latest of those has become.
   std::optional<std::string> last_failure{};
@@ -3200,6 +3221,21 @@ struct WarningList {
     visit("warnings", self.warnings);
     visit("failures", self.failures);
     visit("last_failure", self.last_failure);
+  }
+};
+
+struct TestResult {
+  // Why the test fails. It is absent if the test may pass.
+  std::optional<std::string> problem{};
+  // How often a warning was an error that could not be refused.
+  std::int64_t failures{};
+  // Whether a violated invariant has ended the run.
+  bool has_died{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("problem", self.problem);
+    visit("failures", self.failures);
+    visit("has_died", self.has_died);
   }
 };
 
@@ -3262,7 +3298,7 @@ struct IncidentState {
 struct IncidentList {
   // The matching incidents, in the order of their first occurrences.
   std::vector<IncidentState> incidents{};
-  // How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.
+  // With `partial`, how many older incidents of the kinds asked for were dropped.
   std::int64_t dropped{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -3385,7 +3421,7 @@ struct DeliveryAccount {
   std::vector<ReaderState> readers{};
   // For each reader and topic, at most one example of a key that went to several consumers or partitions.
   std::vector<SplitKey> split_keys{};
-  // How many entries of any reader were dropped, because the account keeps 10,000.
+  // With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.
   std::int64_t dropped{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -4031,6 +4067,11 @@ class Client {
   // Returns what was accepted without effect, or is not implemented.
   WarningList get_warnings() const {
     return detail::call<WarningList>(*cluster_, "get", "warnings", Nothing());
+  }
+  // Says whether a test fails at its end: for a violated invariant, a warning that is an error, or a rule
+  // with a count that never fired.
+  TestResult get_test_result(const GetTestResultRequest& fields = {}) const {
+    return detail::call<TestResult>(*cluster_, "get", "test_result", fields);
   }
   // Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
   // last reset.

@@ -149,10 +149,10 @@ class WAVETANK_API Producer : public SimulatedClient {
 };
 
 // The three consumers read from the start, and by default only committed records. poll() returns all that can
-// be read now, and nothing if it fails. So that this cannot pass for an empty topic, a run fails as
-// "poll.unchecked" if a consumer's last poll() failed after Run::heal() and nobody has called error().
-// try_poll() tells a failure. A poll gives up after 30 s, or after twice the longest timeout that the
-// consumer's options have raised.
+// be read now. If it fails, it throws Error{unavailable}, or in a campaign returns nothing. So that this
+// cannot pass for an empty topic, a run fails as "poll.unchecked" if a consumer's last poll() failed after
+// Run::heal() and nobody has called error(). try_poll() tells a failure. A poll gives up after 30 s, or after
+// twice the longest timeout that the consumer's options have raised.
 
 enum class IsolationLevel { read_committed, read_uncommitted };
 

@@ -9,6 +9,8 @@
 // layers-ok: This header is optional, and no other one includes it.
 #include <catch2/catch_test_macros.hpp>
 // layers-ok: This header is optional, and no other one includes it.
+#include <catch2/catch_version_macros.hpp>
+// layers-ok: This header is optional, and no other one includes it.
 #include <catch2/reporters/catch_reporter_event_listener.hpp>
 // layers-ok: This header is optional, and no other one includes it.
 #include <catch2/reporters/catch_reporter_registrars.hpp>
@@ -69,14 +71,17 @@ inline bool register_catch2_scenarios(const std::string& folder) {
   return true;
 }
 
-inline void fail_catch2_case(const Assertion& assertion) {
-  const std::string text = "This assertion has failed in a job of a campaign: " + assertion.file + ":" +
-                           std::to_string(assertion.line) + ": " + assertion.text;
+inline void fail_catch2_check(const std::string& text) {
 #ifdef CATCH_CONFIG_PREFIX_ALL
   CATCH_FAIL_CHECK(text);
 #else
   FAIL_CHECK(text);
 #endif
+}
+
+inline void fail_catch2_case(const Assertion& assertion) {
+  fail_catch2_check("This assertion has failed in a job of a campaign: " + assertion.file + ":" +
+                    std::to_string(assertion.line) + ": " + assertion.text);
 }
 
 inline const bool kCatch2CountsJobs = on_assertion_of_job(&fail_catch2_case);
@@ -114,6 +119,15 @@ class Catch2Timeline : public Catch2Listener {
   void sectionStarting(const Catch::SectionInfo& section) override {
     Catch2Listener::sectionStarting(section);
     forget_destroyed_clusters();
+    if (++depth_ == 1) has_ended_early_ = false;
+  }
+  // The case can still fail here, which it cannot in testCaseEnded().
+  void sectionEnded(const Catch::SectionStats& stats) override {
+    if (--depth_ == 0) {
+      const std::string problem = detail::end_test_case();
+      if (!problem.empty() && !has_ended_early_) detail::fail_catch2_check(problem);
+    }
+    Catch2Listener::sectionEnded(stats);
   }
   // Listeners run before the reporter, so the text waits until the failure has been printed. Standard error
   // keeps it out of a report in XML.
@@ -131,7 +145,11 @@ class Catch2Timeline : public Catch2Listener {
 
  private:
   void take(const Catch::AssertionStats& stats) {
+#if WAVETANK_CATCH2_VERSION == 3 && CATCH_VERSION_MINOR >= 3
+    if (stats.assertionResult.getResultType() == Catch::ResultWas::ExplicitSkip) has_ended_early_ = true;
+#endif
     if (stats.assertionResult.isOk() || detail::fail_current_run(assertion_of(stats))) return;
+    has_ended_early_ = true;
     if (text_.empty()) text_ = failure_timelines();
     if (!may_fail_) keep_recordings();
   }
@@ -149,6 +167,8 @@ class Catch2Timeline : public Catch2Listener {
   std::string text_;
   std::string recordings_;
   bool may_fail_ = false;
+  int depth_ = 0;
+  bool has_ended_early_ = false;  // A case that has failed or skipped may not have reached its rules.
 };
 
 // An inline variable registers the listener once, however many sources include this header.

@@ -111,7 +111,7 @@ class WAVETANK_API Rule {
 
 // `tank.on("kafka.produce.appended").topic("orders").once().crash_leader()`: filters and counts first, in any
 // order; an action arms the rule. docs/reference/rules.md lists points and actions. A builder that is
-// destroyed without an action raises a warning.
+// destroyed without an action fails the test.
 class WAVETANK_API RuleBuilder {
  public:
   RuleBuilder(RuleBuilder&&) noexcept;
@@ -137,6 +137,8 @@ class WAVETANK_API RuleBuilder {
   RuleBuilder& nth(std::uint64_t number);        // from 1: only this one
   RuleBuilder& every(std::uint64_t number);      // that one, twice that one, …
   RuleBuilder& probability(double probability);  // 0 … 1, decided by the seed
+  // A rule with a count fails its test if it never fires, unless the test reads its hits or calls this.
+  RuleBuilder& may_stay_unused();
 
   // Postpones the response, drop or close of the action by this delay.
   RuleBuilder& after(Duration delay);
@@ -205,7 +207,7 @@ class WAVETANK_API View {
   std::uint64_t hits(const Rule& rule) const;
   std::uint64_t holding(const Rule& rule) const;
   std::size_t connections() const;
-  // See Cluster::incidents.
+  // It is like Cluster::incidents, but takes an unknown topic and returns a cut list.
   Incidents incidents(std::optional<IncidentKind> kind = {}, std::string_view topic = {}) const;
 
  private:
@@ -221,7 +223,8 @@ class WAVETANK_API Cluster {
   explicit Cluster(const Options& options = {});
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
-  // Ends the recording, closes the sockets. A finding that nobody asked for is printed.
+  // Ends the recording, closes the sockets, and fails the test for an unused rule, a warning that is an
+  // error, or a finding that nobody has read. Without catch2.h or gtest.h, the program then exits with 1.
   ~Cluster();
 
   // --- where clients connect ---
@@ -279,18 +282,19 @@ class WAVETANK_API Cluster {
   // left out, such as open transactions.
   std::vector<std::string> dump(const std::string& path, const std::vector<std::string>& topics = {});
 
-  // Of Pulsar clients, by partition and name. Throws Error{not_found} when there is no such topic.
+  // Of Pulsar clients, by partition and name. Throws Error{not_found} when there is no such topic, and
+  // Error{unavailable} while a partition has no leader.
   std::vector<Subscription> subscriptions(const std::string& topic) const;
 
   // --- groups ---
-  std::vector<std::string> groups() const;  // whose coordinator is up
+  std::vector<std::string> groups() const;  // Throws Error{unavailable} while a coordinator is down.
   // Throws Error{not_found} when there is no such group, or its coordinator is not there.
   Group group(const std::string& id) const;
   // As if the session of this one member were over now; by its member id, client id or instance id.
   void expire_member(const std::string& group, const std::string& member);
 
   // --- transactions ---
-  std::vector<std::string> transactions() const;  // transactional ids whose coordinator is up
+  std::vector<std::string> transactions() const;  // Throws like groups().
   // Throws Error{not_found} when nobody has used the id, or its coordinator is not there.
   Transaction transaction(const std::string& id) const;
   // Aborts the open transaction as if its time were over: its producer is fenced.
@@ -361,9 +365,10 @@ class WAVETANK_API Cluster {
   // Limits the versions of an API that brokers advertise and accept. -1 and -1 turn the API off.
   void set_api_versions(std::string_view api, int min, int max);
   void reset_api_versions();
-  // From now on the last `limit` requests are listed; 0: no more.
+  // Requests are tracked from the start, except in a campaign. This changes their limit, and 0 ends it.
   void track_requests(std::size_t limit = 10'000);
-  std::vector<Request> requests() const;  // It raises a warning if requests were never tracked.
+  // Throws Error{incomplete} if there were more than the limit since clear_requests().
+  std::vector<Request> requests() const;
   void clear_requests();
 
   // --- any call as JSON, as the control API has them (docs/reference/control-api.md) ---
@@ -373,7 +378,8 @@ class WAVETANK_API Cluster {
 
   // --- what happened ---
   // Returns the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
-  // last reset(), or only those of one kind and topic.
+  // last reset(), or only those of one kind and topic. Throws Error{not_found} for a topic that the cluster
+  // has never seen, and Error{incomplete} if older incidents were dropped.
   Incidents incidents(std::optional<IncidentKind> kind = {}, std::string_view topic = {}) const;
   // Returns what a failed test would be told is wrong (docs/reference/diagnosis.md). It needs
   // Options::timeline.
@@ -385,7 +391,8 @@ class WAVETANK_API Cluster {
   std::optional<Finding> finding() const;
   // What was accepted without effect, or is not implemented. Each one was also printed to standard error.
   std::vector<std::string> warnings() const;
-  // With Options::strict, throws Error{invalid_argument} if there was a warning that could not be refused.
+  // Throws Error{invalid_argument} if a warning was an error that could not be refused, as any is with
+  // Options::strict. The end of the test checks that too.
   void check_warnings() const;
   std::vector<Refusal> refusals() const;
   std::uint64_t trace_hash() const;

@@ -51,6 +51,8 @@ WAVETANK_API std::optional<Assertion> take_uncounted_assertion();
 
 // Under `wavetank test`, what follows does not depend on the tests before it.
 WAVETANK_API void begin_test_case(const std::string& name);
+// Returns why the clusters that the test has ended, or that still run, fail it. It is empty if it may pass.
+WAVETANK_API std::string end_test_case();
 
 // For the CMake target wavetank::scheduler: replaces this process with `wavetank test -- ARGUMENTS`, unless
 // it is below that command or only lists its tests.

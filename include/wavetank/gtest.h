@@ -109,6 +109,9 @@ class GoogleTestTimeline : public ::testing::EmptyTestEventListener {
         print(report);
       }
     }
+    // A test that has failed or skipped may not have reached its rules.
+    if (const std::string problem = detail::end_test_case(); !problem.empty() && test.result()->Passed())
+      ADD_FAILURE_AT(test.file(), test.line()) << problem;
     if (test.result()->Failed() && !kept_) print(detail::failure_recordings(test_));
     // The set-up and the tear-down of a suite can fail between two tests.
     start_afresh("suite");

@@ -52,7 +52,7 @@ struct Incident {
 // Incidents in the order of their first occurrences.
 struct Incidents {
   std::vector<Incident> items{};
-  // Each kind keeps its latest 1,000. So many older ones of the kinds asked for are missing.
+  // Each kind keeps its latest 10,000. In a View, so many older ones of the kinds asked for are missing.
   std::int64_t dropped = 0;
 
   bool empty() const { return items.empty(); }

@@ -30,7 +30,7 @@ enum class ErrorCode {
   timed_out,       // The cluster gave no answer.
   would_deadlock,  // a call from inside a predicate
   finding,         // an invariant was violated; only looking is possible
-  incomplete,      // the recording has reached its limit, or its file cannot be written
+  incomplete,      // A list or the recording has reached its limit, or the latter cannot be written.
   stopped,         // the cluster has been destroyed or could not start
   interrupted,     // end_advance() came before the jump was over
   unavailable,     // The server that has to do the work is down or not ready.

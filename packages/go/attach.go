@@ -10,7 +10,7 @@ import (
 var topicWithPartitions = regexp.MustCompile(`^(.+):(\d+)$`)
 
 // Attach uses the running cluster with that control address, which goes on running after the test. It creates those of
-// the Topics that the cluster lacks, and logs every other option as having no effect.
+// the Topics that the cluster lacks, and fails the test if the cluster lacks another option.
 func Attach(t testing.TB, control string, options ...Option) *Tank {
 	t.Helper()
 	return attach(t, control, options).watchDeadline()
@@ -26,16 +26,18 @@ func attach(t reporter, control string, options []Option) *Tank {
 	var found addresses
 	tank.Call("GET", "/v1/addresses", nil, &found)
 	tank.takeAddresses(found, options)
+	asked := []string{}
+	for _, option := range options {
+		asked = append(asked, option...)
+	}
+	tank.Call("POST", "/v1/options/check", fields{"arguments": asked}, nil)
 	var warnings struct{ Failures int }
 	tank.Call("GET", "/v1/warnings", nil, &warnings)
 	tank.earlierFailures = warnings.Failures
 	t.Cleanup(tank.end)
-	for _, option := range options {
-		for ; len(option) >= 2 && option[0] == "--topic"; option = option[2:] {
-			tank.createIfMissing(option[1])
-		}
-		if len(option) > 0 {
-			t.Logf("wavetank: warning: %s has no effect on the attached cluster", option[0])
+	for i := 1; i < len(asked); i++ {
+		if asked[i-1] == "--topic" {
+			tank.createIfMissing(asked[i])
 		}
 	}
 	tank.Call("POST", "/v1/requests", fields{"on": true}, nil)

@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net/url"
+	"slices"
 	"sort"
 
 	"wavetank/api"
@@ -18,7 +19,7 @@ type Message struct {
 }
 
 type sentMessage struct {
-	Partition int     `json:"partition"`
+	Partition *int    `json:"partition,omitempty"`
 	Key       *string `json:"key_base64,omitempty"`
 	Value     *string `json:"value_base64,omitempty"`
 }
@@ -31,13 +32,33 @@ func encoded(content []byte) *string {
 	return &text
 }
 
-// Write writes messages without a client, so past all rules of kafka.*, each to its Partition.
+// Write writes messages without a client, so past all rules of kafka.*. If none has a Partition other than 0, a Key
+// chooses the partition, as in Kafka's Java producer. Otherwise each goes to its Partition.
 func (tank *Tank) Write(topic string, messages ...Message) {
+	tank.t.Helper()
+	hasPartitions := slices.ContainsFunc(messages, func(message Message) bool { return message.Partition != 0 })
+	sent := make([]sentMessage, len(messages))
+	for i, message := range messages {
+		sent[i] = sentMessage{nil, encoded(message.Key), encoded(message.Value)}
+		if hasPartitions || message.Key == nil {
+			sent[i].Partition = &messages[i].Partition
+		}
+	}
+	tank.send(topic, sent)
+}
+
+// WriteTo is like Write, but all messages go to this partition, whatever their keys are.
+func (tank *Tank) WriteTo(topic string, partition int, messages ...Message) {
 	tank.t.Helper()
 	sent := make([]sentMessage, len(messages))
 	for i, message := range messages {
-		sent[i] = sentMessage{message.Partition, encoded(message.Key), encoded(message.Value)}
+		sent[i] = sentMessage{&partition, encoded(message.Key), encoded(message.Value)}
 	}
+	tank.send(topic, sent)
+}
+
+func (tank *Tank) send(topic string, sent []sentMessage) {
+	tank.t.Helper()
 	tank.Call("POST", "/v1/topics/"+url.PathEscape(topic)+"/records", fields{"records": sent}, nil)
 }
 

@@ -14,7 +14,11 @@ type RuleBuilder struct {
 }
 
 // On begins a rule for a point of the product's own code.
-func (tank *Tank) On(point string) *RuleBuilder { return &RuleBuilder{tank, fields{"point": point}} }
+func (tank *Tank) On(point string) *RuleBuilder {
+	builder := &RuleBuilder{tank, fields{"point": point}}
+	tank.pending.addBuilder(builder)
+	return builder
+}
 
 func (builder *RuleBuilder) with(name string, value any) *RuleBuilder {
 	builder.rule[name] = value
@@ -53,6 +57,9 @@ func (builder *RuleBuilder) Probability(share float64) *RuleBuilder {
 	return builder.with("probability", share)
 }
 
+// MayStayUnused lets the test pass if a rule with a count never fires. Reading its hits does so too.
+func (builder *RuleBuilder) MayStayUnused() *RuleBuilder { return builder.with("may_stay_unused", true) }
+
 // After lets whatever happens happen so much later.
 func (builder *RuleBuilder) After(delay time.Duration) *RuleBuilder {
 	return builder.with("delay_ms", milliseconds(delay))
@@ -73,6 +80,7 @@ type Rule struct {
 
 func (builder *RuleBuilder) arm() *Rule {
 	builder.tank.t.Helper()
+	builder.tank.pending.removeBuilder(builder)
 	var made struct{ Rule int }
 	builder.tank.Call("POST", "/v1/rules", builder.rule, &made)
 	return &Rule{builder.tank, made.Rule}

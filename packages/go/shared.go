@@ -53,7 +53,7 @@ func (shared *Shared) For(t testing.TB) *Tank {
 	return tank.watchDeadline()
 }
 
-// Close stops the cluster. With Strict, it returns a warning that could not be refused.
+// Close stops the cluster. It returns what would fail a test at its end.
 func (shared *Shared) Close() error { return shared.owner.close() }
 
 type fatalError struct{ error }
@@ -69,6 +69,7 @@ func (*outsideTest) Helper()                              {}
 func (*outsideTest) Name() string                         { return "TestMain" }
 func (*outsideTest) Logf(format string, arguments ...any) { log.Printf(format, arguments...) }
 func (owner *outsideTest) Cleanup(cleanup func())         { owner.cleanups = append(owner.cleanups, cleanup) }
+func (*outsideTest) Skipped() bool                        { return false }
 func (owner *outsideTest) Failed() bool                   { return owner.failure != nil }
 
 func (owner *outsideTest) Errorf(format string, arguments ...any) {

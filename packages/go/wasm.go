@@ -37,7 +37,7 @@ func command() ([]string, error) {
 	}
 	node, err := exec.LookPath("node")
 	if err != nil {
-		return nil, errors.New("the cluster runs as WebAssembly here, which needs Node; install Node 18 or later, so that `node` is on PATH")
+		return nil, errors.New("the cluster runs as WebAssembly here, which needs Node; install Node 26 or later, so that `node` is on PATH")
 	}
 	return []string{node, filepath.Join(folder, "main.js")}, nil
 }

@@ -52,6 +52,7 @@ type Tank struct {
 	client        http.Client
 	// An attached cluster may have had failures in strict mode before this test.
 	earlierFailures int
+	pending         pendingRules
 }
 
 // A reporter is the part of testing.TB that a Tank needs.
@@ -60,6 +61,7 @@ type reporter interface {
 	Name() string
 	Cleanup(func())
 	Failed() bool
+	Skipped() bool
 	Logf(format string, arguments ...any)
 	Errorf(format string, arguments ...any)
 	Fatalf(format string, arguments ...any)
@@ -164,28 +166,6 @@ func (tank *Tank) Warnings() []string {
 	return messages
 }
 
-// checkWarnings fails a strict test for a warning that could not be refused, and otherwise logs the warnings.
-func (tank *Tank) checkWarnings() {
-	var found struct {
-		Warnings    []struct{ Message string }
-		Failures    int
-		LastFailure string `json:"last_failure"`
-	}
-	text, err := tank.request("GET", "/v1/warnings", nil)
-	if err != nil || json.Unmarshal(text, &found) != nil {
-		return
-	}
-	if found.Failures > tank.earlierFailures {
-		tank.t.Errorf("wavetank: %s", found.LastFailure)
-	}
-	if tank.t.Failed() {
-		return // The timeline of a failed test lists them.
-	}
-	for _, warning := range found.Warnings {
-		tank.t.Logf("wavetank: warning: %s", warning.Message)
-	}
-}
-
 // keptRecording saves the recording of a failed test, and returns the lines to print.
 func (tank *Tank) keptRecording() string {
 	var kept struct{ Text string }
@@ -207,7 +187,7 @@ func (tank *Tank) logEvidence(logf func(format string, arguments ...any)) {
 
 func (tank *Tank) end() {
 	if tank.Control != "" {
-		tank.checkWarnings()
+		tank.checkEnd()
 	}
 	if tank.t.Failed() && tank.Control != "" {
 		tank.logEvidence(tank.t.Logf)
@@ -276,8 +256,12 @@ func (tank *Tank) request(method, path string, body any) ([]byte, error) {
 	}
 	defer response.Body.Close()
 	answer, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode < 400 {
-		return answer, err
+	if err != nil {
+		return nil, err
+	}
+	if response.StatusCode < 400 {
+		tank.pending.noteResponse(method, path, answer)
+		return answer, nil
 	}
 	var refused struct{ Error refusal }
 	json.Unmarshal(answer, &refused)

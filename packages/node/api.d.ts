@@ -589,6 +589,8 @@ export interface AddRuleRequest {
    * false.
    */
   restart?: boolean;
+  /** Whether a test may pass although the rule never fires. The default is false. */
+  may_stay_unused?: boolean;
 }
 
 export interface GetRuleRequest {
@@ -702,7 +704,7 @@ export interface GetRequestsRequest {
   group?: string;
   /** Only requests with a higher `number`. The default is 0. */
   after?: number;
-  /** The greatest number of requests to return. The default is 10000. */
+  /** The greatest number of requests to return. The default is 1000000. */
   limit?: number;
 }
 
@@ -977,6 +979,13 @@ export interface RunProgramRequest {
   operations: Array<unknown>;
 }
 
+export interface GetTestResultRequest {
+  /** The ids of the rules that the test has added. */
+  rules?: Array<number>;
+  /** The value of `failures` before the test. The default is 0. */
+  known_failures?: number;
+}
+
 export interface GetIncidentsRequest {
   /**
    * Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
@@ -984,10 +993,12 @@ export interface GetIncidentsRequest {
    * transaction_abort, loss, fault, refusal.
    */
   kind?: 'storage_fence' | 'leader_epoch_fence' | 'producer_fence' | 'generation_fence' | 'static_member_fence' | 'pulsar_producer_fence' | 'leader_change' | 'transaction_commit' | 'transaction_abort' | 'loss' | 'fault' | 'refusal';
-  /** Only incidents of this topic. */
+  /** Only incidents of this topic, or of a transaction that has written to it. */
   topic?: string;
   /** Only incidents of this client. */
   client_id?: string;
+  /** Whether a list that lacks older incidents is returned, instead of an error. The default is false. */
+  partial?: boolean;
 }
 
 export interface GetDeliveriesRequest {
@@ -995,6 +1006,8 @@ export interface GetDeliveriesRequest {
   reader?: string;
   /** Only this topic. */
   topic?: string;
+  /** Whether an account that lacks older entries is returned, instead of an error. The default is false. */
+  partial?: boolean;
 }
 
 export interface GetAclsRequest {
@@ -1177,6 +1190,11 @@ export interface GetLiveViewRequest {
 export interface KeepRecordingRequest {
   /** The name of the test, whose letters and digits go into the name of the file. The default is . */
   name?: string;
+}
+
+export interface CheckOptionsRequest {
+  /** Arguments of `wavetank serve`, such as `--brokers` and `1`. */
+  arguments?: Array<string>;
 }
 
 export interface TopicSummary {
@@ -1766,7 +1784,7 @@ export interface TransactionState {
 }
 
 export interface TransactionList {
-  /** All transactional ids whose coordinator is up. */
+  /** All transactional ids. */
   transactions: Array<TransactionState>;
 }
 
@@ -1929,7 +1947,7 @@ export interface RuleList {
 export interface AddedRule {
   /** The id of the rule. */
   rule: number;
-  /** It is present when the rule is accepted although it can never act. */
+  /** Why the rule can never act. Only a recording of 0.9.0 or earlier can have such a rule. */
   warning?: string;
 }
 
@@ -1983,7 +2001,7 @@ export interface RequestList {
   on: boolean;
   /** The matching requests, oldest first. */
   requests: Array<LoggedRequest>;
-  /** How many requests the log has dropped because it was full. */
+  /** How many requests the log has dropped because it was full. They all precede `after`. */
   dropped: number;
   /** It is present when more requests match. Pass it as `after` to get them. */
   next_after?: number;
@@ -2155,10 +2173,19 @@ export interface WarningState {
 export interface WarningList {
   /** The warnings in the order of their first occurrence. */
   warnings: Array<WarningState>;
-  /** In strict mode, how often a warning could not be refused. Any such warning fails the run. */
+  /** How often a warning was an error that could not be refused. Any such warning fails the run. */
   failures: number;
   /** The error that the latest of those has become. */
   last_failure?: string;
+}
+
+export interface TestResult {
+  /** Why the test fails. It is absent if the test may pass. */
+  problem?: string;
+  /** How often a warning was an error that could not be refused. */
+  failures: number;
+  /** Whether a violated invariant has ended the run. */
+  has_died: boolean;
 }
 
 export interface IncidentState {
@@ -2205,7 +2232,7 @@ export interface IncidentState {
 export interface IncidentList {
   /** The matching incidents, in the order of their first occurrences. */
   incidents: Array<IncidentState>;
-  /** How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000. */
+  /** With `partial`, how many older incidents of the kinds asked for were dropped. */
   dropped: number;
 }
 
@@ -2284,7 +2311,7 @@ export interface DeliveryAccount {
   readers: Array<ReaderState>;
   /** For each reader and topic, at most one example of a key that went to several consumers or partitions. */
   split_keys: Array<SplitKey>;
-  /** How many entries of any reader were dropped, because the account keeps 10,000. */
+  /** With `partial`, how many entries of any reader were dropped, because the account keeps 10,000. */
   dropped: number;
 }
 
@@ -2769,6 +2796,11 @@ export class Api {
   /** Returns what was accepted without effect, or is not implemented. */
   getWarnings(): Promise<WarningList>;
   /**
+   * Says whether a test fails at its end: for a violated invariant, a warning that is an error, or a rule
+   * with a count that never fired.
+   */
+  getTestResult(request?: GetTestResultRequest): Promise<TestResult>;
+  /**
    * Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
    * last reset.
    */
@@ -2813,4 +2845,6 @@ export class Api {
    * Saves the run so far in the folder for the recordings of failed tests, unless it is recorded to a file.
    */
   keepRecording(request?: KeepRecordingRequest): Promise<KeptRecording>;
+  /** Fails unless the cluster has these options. A fixture calls it when it attaches. */
+  checkOptions(request?: CheckOptionsRequest): Promise<void>;
 }

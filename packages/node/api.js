@@ -114,6 +114,7 @@ class Api {
   async getStatus() { return this.#call('get_status', {}); }
   async getFinding() { return this.#call('get_finding', {}); }
   async getWarnings() { return this.#call('get_warnings', {}); }
+  async getTestResult(request = {}) { return this.#call('get_test_result', request); }
   async getIncidents(request = {}) { return this.#call('get_incidents', request); }
   async getDeliveries(request = {}) { return this.#call('get_deliveries', request); }
   async getAcls(request = {}) { return this.#call('get_acls', request); }
@@ -131,6 +132,7 @@ class Api {
   async getLiveView(request = {}) { return this.#call('get_live_view', request); }
   async flushRecording() { return this.#call('flush_recording', {}); }
   async keepRecording(request = {}) { return this.#call('keep_recording', request); }
+  async checkOptions(request = {}) { await this.#call('check_options', request); }
 }
 
 module.exports = {Api};

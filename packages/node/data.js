@@ -71,29 +71,15 @@ async function dumpToFile(tank, path, topics) {
 }
 
 /**
- * Returns a text that the JSON does not contain. Before Node 21, numbers can pass JSON's functions exactly only as strings.
- * @param {string} json
- */
-function markAbsentFrom(json) {
-  let mark = '#number';
-  while (json.includes(mark)) mark += '_';
-  return `${mark}:`;
-}
-
-/**
  * Is like JSON.parse, but gives a BigInt for an integer that a number cannot hold.
  * @param {string} json
  * @returns {unknown}
  */
 function parseExactly(json) {
   if (!/\d{16}/.test(json)) return JSON.parse(json);
-  const mark = markAbsentFrom(json);
-  let isInString = false;
-  const marked = json.replace(/\\.|"|-?\d[\d.eE+-]*/g, token => {
-    if (token === '"') isInString = !isInString;
-    return isInString || !/^-?\d+$/.test(token) || Number.isSafeInteger(Number(token)) ? token : `"${mark}${token}"`;
-  });
-  return JSON.parse(marked, (_, value) => typeof value === 'string' && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value);
+  /** @type {(key: string, value: unknown, context?: {source?: string}) => unknown} */
+  const revive = (_, value, {source = ''} = {}) => /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value;
+  return JSON.parse(json, revive);
 }
 
 /**
@@ -101,68 +87,11 @@ function parseExactly(json) {
  * @param {unknown} value
  */
 function stringifyExactly(value) {
-  /** @param {string} mark */
-  const withMark = mark => JSON.stringify(value, (_, part) => {
-    if (typeof part === 'bigint') return `${mark}${part}`;
-    return Object.is(part, -0) ? `${mark}-0.0` : part;
+  const {rawJSON} = /** @type {JSON & {rawJSON(text: string): unknown}} */ (JSON);
+  return JSON.stringify(value, (_, part) => {
+    if (typeof part === 'bigint') return rawJSON(String(part));
+    return Object.is(part, -0) ? rawJSON('-0.0') : part;
   });
-  const mark = markAbsentFrom(withMark(''));
-  return withMark(mark).replace(new RegExp(`"${mark}([-.\\d]+)"`, 'g'), '$1');
 }
 
-/**
- * @param {unknown} value
- * @returns {boolean}
- */
-function hasBigInt(value) {
-  return bigIntsIn(value).length > 0;
-}
-
-/**
- * @param {unknown} value
- * @returns {bigint[]}
- */
-function bigIntsIn(value) {
-  if (typeof value === 'bigint') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(bigIntsIn) : [];
-}
-
-/**
- * Tells a test that it has got rounded integers without having asked for them. It prints, because many programs turn
- * process.emitWarning() into an error. Only different integers that have become equal are among the cluster's warnings.
- */
-class Rounding {
-  /** @type {Set<string>} */
-  #toldTopics = new Set();
-  /** @type {Map<string, string>} */
-  #collisions = new Map();
-
-  /**
-   * Returns a function like JSON.parse for the records of one call.
-   * @param {string} topic
-   * @returns {(json: string) => unknown}
-   */
-  parserFor(topic) {
-    const advice = 'Pass {bigints: true} for exact values, or {bigints: false} to accept the rounding.';
-    /** @type {Map<number, bigint>} */
-    const seen = new Map();
-    return json => {
-      for (const exact of /\d{16}/.test(json) ? bigIntsIn(parseExactly(json)) : []) {
-        const rounded = Number(exact);
-        const earlier = seen.get(rounded) ?? exact;
-        seen.set(rounded, exact);
-        if (earlier !== exact) this.#collisions.set(topic, `records('${topic}') has rounded both ${earlier} and ${exact} to ${rounded}. ${advice}`);
-        if (String(rounded) === String(exact) || this.#toldTopics.has(topic)) continue;
-        this.#toldTopics.add(topic);
-        process.stderr.write(`wavetank: note: records('${topic}') has rounded ${exact} to ${rounded}. ${advice}\n`);
-      }
-      return JSON.parse(json);
-    };
-  }
-
-  warnings() {
-    return [...this.#collisions.values()];
-  }
-}
-
-module.exports = {Rounding, dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly};
+module.exports = {dumpToFile, loadFile, parseExactly, stringifyExactly};

@@ -101,7 +101,7 @@ export interface Read {
   /** The schema that the record names, if a registry has it. */
   schema?: RecordSchema;
   key_schema?: RecordSchema;
-  /** What the schema makes of the value. Integers beyond 2^53 are rounded without `bigints`, and exact in `value_json`. */
+  /** What the schema makes of the value. An integer beyond 2^53 is a BigInt, unless `bigints` is false. */
   decoded?: unknown;
   key_decoded?: unknown;
   value_json?: string;
@@ -114,7 +114,7 @@ export interface Read {
 /** A duration is in milliseconds everywhere. */
 export interface Rule {
   readonly id: number;
-  /** How often it acted. Assert it: a fault that never fired proves nothing. */
+  /** How often it acted. */
   hits(): Promise<number>;
   /** Resolves when it was hit that often, and rejects when the time is over. */
   wait(hits?: number, timeoutMs?: number): Promise<Rule>;
@@ -138,6 +138,8 @@ export interface RuleBuilder {
   broker(number: number): RuleBuilder;
 
   once(): RuleBuilder;
+  /** A rule with a count fails its test if it never fires, unless the test reads its hits or calls this. */
+  mayStayUnused(): RuleBuilder;
   times(count: number): RuleBuilder;
   skip(count: number): RuleBuilder;
   nth(number: number): RuleBuilder;
@@ -277,7 +279,7 @@ export class Wavetank {
   records(topic: string, options?: {
     partition?: number;
     from?: number;
-    /** Decodes integers beyond 2^53 as BigInts. It is the default once `write` has been given one. With `false`, they are rounded without a note. */
+    /** Decodes integers beyond 2^53 as BigInts. That is the default. With `false`, they are rounded. */
     bigints?: boolean;
   }): Promise<Read[]>;
 
@@ -316,6 +318,7 @@ export class Wavetank {
   checkWarnings(): Promise<void>;
   /** One call of the control API: what `GET /v1` lists. */
   call(method: string, path: string, body?: object): Promise<any>;
+  /** Ends the cluster. It rejects if that has died, or if a rule with a count never fired. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -7,8 +7,9 @@ const http = require('node:http');
 const https = require('node:https');
 // A test's fake timers replace the global ones.
 const {clearTimeout, setTimeout} = require('node:timers');
+const {inspect} = require('node:util');
 const {Api} = require('./api.js');
-const {Rounding, dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly} = require('./data.js');
+const {dumpToFile, loadFile, parseExactly, stringifyExactly} = require('./data.js');
 const {ATTACH_INSTEAD, WASM_MAIN, checkModule, nativeProgram} = require('./program.js');
 const {runnerTimeout} = require('./runners.js');
 
@@ -21,6 +22,33 @@ class WavetankError extends Error {
     this.name = 'WavetankError';
     this.code = code;
   }
+}
+
+const START_OPTIONS = ['topics', 'brokers', 'clock', 'rate', 'seed', 'settings', 'config', 'strict', 'logKind',
+  'controllers', 'load', 'shiftTimestamps', 'record', 'inProcess', 'arguments'];
+
+// Destructuring would drop a misspelt option, or a value in the place of the options, without a word.
+function checkedOptions(method, options = {}, names = undefined) {
+  if (Object.prototype.toString.call(options) !== '[object Object]') {
+    throw new WavetankError('invalid_argument', `${method} takes an object here, and not ${inspect(options)}.`);
+  }
+  const unknown = Object.keys(options).find(name => names && !names.includes(name));
+  if (unknown === undefined) return options;
+  throw new WavetankError('invalid_argument', `${method} has no option '${unknown}'. It has ${names.join(', ')}.`);
+}
+
+// Returns the arguments of `wavetank serve` for the options that are given.
+function serveArguments(given) {
+  const {topics = [], brokers, clock, rate, seed, settings, record, config, strict, logKind, controllers, load = [],
+         shiftTimestamps, arguments: more = []} = checkedOptions('start()', given, START_OPTIONS);
+  const values = [
+    ['--brokers', brokers], ['--clock', clock], ['--seed', seed], ['--config', config], ['--log-kind', logKind],
+    ['--rate', clock === 'frozen' && rate === 1 ? undefined : rate], ['--controllers', controllers], ['--record', record],
+    ...[topics].flat().map(topic => ['--topic', topic]), ...[load].flat().map(file => ['--load', file]),
+    ...Object.entries(checkedOptions('settings', settings)).map(setting => ['--set', setting.join('=')]),
+  ];
+  return [...values.filter(([, value]) => value !== undefined && value !== null).flat(), ...strict ? ['--strict'] : [],
+    ...shiftTimestamps ? ['--shift-timestamps'] : [], ...[more].flat()].map(String);
 }
 
 function orNotStarted(choose) {
@@ -66,8 +94,10 @@ class Rule {
 class RuleBuilder {
   #tank;
   #rule;
-  constructor(tank, point) {
+  #onAction;
+  constructor(tank, point, onAction) {
     this.#tank = tank;
+    this.#onAction = onAction;
     this.#rule = {point};
   }
   with(fields) {
@@ -75,6 +105,7 @@ class RuleBuilder {
     return this;
   }
   async arm(fields) {
+    this.#onAction();
     return new Rule(this.#tank, (await this.#tank.call('POST', '/v1/rules', {...this.#rule, ...fields})).rule);
   }
 }
@@ -84,9 +115,14 @@ for (const [method, field] of Object.entries({
   transactionalId: 'transactional_id', times: 'times', skip: 'skip', nth: 'nth', every: 'every',
   probability: 'probability', after: 'delay_ms', command: 'command',
 })) {
-  RuleBuilder.prototype[method] = function (value) { return this.with({[field]: value}); };
+  RuleBuilder.prototype[method] = function (value) {
+    // JSON would leave the filter out, and the rule would then act on everything.
+    if (value === undefined) throw new WavetankError('invalid_argument', `${method}() of a rule needs a value.`);
+    return this.with({[field]: value});
+  };
 }
 RuleBuilder.prototype.once = function () { return this.times(1); };
+RuleBuilder.prototype.mayStayUnused = function () { return this.with({may_stay_unused: true}); };
 RuleBuilder.prototype.restart = function () { return this.with({restart: true}); };
 for (const [method, action, field] of [
   ['observe', 'observe'], ['crash', 'crash'], ['crashLeader', 'crash_leader'], ['crashBroker', 'crash_broker', 'to'],
@@ -175,9 +211,16 @@ function securitySettings(addresses, {arguments: more = [], settings = {}}) {
   return config;
 }
 
+// withWavetank checks the end of its test before the story is taken, and not at all after a failure.
+const CHECK_END = Symbol('check the end of the test');
+const STOP = Symbol('stop without that check');
+
 class Wavetank {
-  #hasWrittenBigInt = false;
-  #rounding = new Rounding();
+  // The end of the test checks these: the ids of its rules, and the points of its builders that have no action yet.
+  #rules = [];
+  #builders = new Set();
+  #arming = new Set(); // A test may not have awaited these rules.
+  #isClosed = false;
   #options = {};
   #process;
   #worker;
@@ -185,14 +228,15 @@ class Wavetank {
   #reportedFailures = 0;
   api = new Api((name, request) => this.call('POST', `/v1/commands/${name}`, withBase64(request)));
 
-  static async attach(control, {topics = [], ...ignored} = {}) {
+  static async attach(control, given = {}) {
+    const asked = serveArguments(given);
+    const {topics = []} = given;
     const tank = new Wavetank();
-    tank.#options = ignored;
+    tank.#options = given;
     const url = (control.includes('://') ? control : `http://${control}`).replace(/\/+$/, '');
     tank.addresses = {control: url};
     tank.addresses = {...await tank.call('GET', '/v1/addresses'), control: url};
-    const names = Object.keys(ignored).join(', ');
-    if (names) process.emitWarning(`These options have no effect on the attached cluster: ${names}`);
+    await tank.call('POST', '/v1/options/check', {arguments: asked});
     tank.#reportedFailures = (await tank.call('GET', '/v1/warnings')).failures;
     for (const topic of [topics].flat()) {
       const [, name, count] = /^(.*?)(?::(\d+))?$/s.exec(topic);
@@ -206,24 +250,11 @@ class Wavetank {
 
   static async start(given = {}) {
     if (process.env.WAVETANK_ATTACH) return Wavetank.attach(process.env.WAVETANK_ATTACH, given);
-    const {topics = [], brokers = 3, clock = 'flow', rate = 1, seed = 1, settings = {}, record,
-           config, strict = false, logKind, controllers, load = [], shiftTimestamps = false,
-           inProcess = false, arguments: more = []} = given;
-    const options = ['serve', '--exit-with-parent', '--brokers', brokers, '--clock', clock, '--seed', seed];
-    if (clock === 'flow') options.push('--rate', rate);
-    for (const topic of [topics].flat()) options.push('--topic', topic);
-    for (const [name, value] of Object.entries(settings)) options.push('--set', `${name}=${value}`);
-    if (config) options.push('--config', config);
-    if (strict) options.push('--strict');
-    if (logKind) options.push('--log-kind', logKind);
-    if (controllers !== undefined) options.push('--controllers', controllers);
-    for (const file of [load].flat()) options.push('--load', file);
-    if (shiftTimestamps) options.push('--shift-timestamps');
-    if (record) options.push('--record', record);
+    const asked = serveArguments(given);
+    const words = ['serve', '--exit-with-parent', ...asked.includes('--brokers') ? [] : ['--brokers', '3'], ...asked];
     const tank = new Wavetank();
     tank.#options = given;
-    const words = [...options, ...more].map(String);
-    await (inProcess ? tank.#runInProcess(words) : tank.#run(words));
+    await (given.inProcess ? tank.#runInProcess(words) : tank.#run(words));
     await tank.call('POST', '/v1/requests', {on: true});
     return tank;
   }
@@ -292,10 +323,11 @@ class Wavetank {
   clientConfig(more = {}) {
     return {brokers: this.bootstrap.split(','), connectionTimeout: 1000,
             retry: {initialRetryTime: 20, maxRetryTime: 200, retries: 20},
-            ...securitySettings(this.addresses, this.#options), ...more};
+            ...securitySettings(this.addresses, this.#options), ...checkedOptions('clientConfig()', more)};
   }
 
-  createTopic(name, {partitions = 1, configs = {}} = {}) {
+  async createTopic(name, options) {
+    const {partitions = 1, configs = {}} = checkedOptions('createTopic()', options, ['partitions', 'configs']);
     const texts = Object.fromEntries(Object.entries(configs).map(([key, value]) => [key, String(value)]));
     return this.call('POST', '/v1/topics', {name, partitions, configs: texts});
   }
@@ -304,12 +336,15 @@ class Wavetank {
   async reset() { await this.call('POST', '/v1/reset'); }
   async anyFaults() { await this.call('POST', '/v1/commands/any_faults', {}); }
   async endFaults() { await this.call('POST', '/v1/commands/end_faults', {}); }
-  load(file, options = {}) { return loadFile(this, file, options); }
+  async load(file, options) {
+    return loadFile(this, file, checkedOptions('load()', options, ['shiftTimestamps', 'replace']));
+  }
   dump(file, topics = []) { return dumpToFile(this, file, [topics].flat()); }
   async topics() { return (await this.call('GET', '/v1/topics')).topics.map(topic => topic.name); }
   partition(topic, partition = 0) { return this.call('GET', `/v1/topics/${quoted(topic)}/partitions/${partition}`); }
-  async write(topic, values, {key, partition, headers, subject, keySubject} = {}) {
-    this.#hasWrittenBigInt ||= (subject !== undefined && hasBigInt(values)) || (keySubject !== undefined && hasBigInt(key));
+  async write(topic, values, options) {
+    const {key, partition, headers, subject, keySubject} =
+      checkedOptions('write()', options, ['key', 'partition', 'headers', 'subject', 'keySubject']);
     const pairs = Array.isArray(headers) ? headers : Object.entries(headers ?? {});
     const list = pairs.filter(([, value]) => value !== undefined)
       .map(([name, value]) => ({name, ...content('value', value)}));
@@ -318,10 +353,9 @@ class Wavetank {
     const records = [values].flat().map(value => ({...common, ...content('value', value, subject)}));
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/records`, {records})).records;
   }
-  async records(topic, {partition, from = 0, bigints} = {}) {
-    const isExact = bigints === undefined ? this.#hasWrittenBigInt : bigints;
-    const round = bigints === undefined ? this.#rounding.parserFor(topic) : JSON.parse;
-    const parse = isExact ? parseExactly : round;
+  async records(topic, options) {
+    const {partition, from = 0, bigints = true} = checkedOptions('records()', options, ['partition', 'from', 'bigints']);
+    const parse = bigints ? parseExactly : JSON.parse;
     const pages = [];
     const unread = [{partition, offset: from}];
     while (unread.length > 0) {
@@ -356,7 +390,11 @@ class Wavetank {
   transaction(name) { return this.call('GET', `/v1/transactions/${quoted(name)}`); }
   async abort(transaction) { await this.call('POST', `/v1/transactions/${quoted(transaction)}/abort`); }
 
-  on(point) { return new RuleBuilder(this, point); }
+  on(point) {
+    const builder = {point};
+    this.#builders.add(builder);
+    return new RuleBuilder(this, point, () => this.#builders.delete(builder));
+  }
   async crashLeader(topic, partition = 0) {
     return (await this.api.crashLeader({topic, partition})).broker;
   }
@@ -364,7 +402,8 @@ class Wavetank {
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/partitions/${partition}/move`, {to})).leader;
   }
 
-  async advance(ms, {silenceCounts = false} = {}) {
+  async advance(ms, options) {
+    const {silenceCounts = false} = checkedOptions('advance()', options, ['silenceCounts']);
     if (this.#worker && require('node:fs').existsSync('/proc/wavetank')) {
       process.emitWarning('advance() of a cluster with inProcess does not move the shared clock of its clients. Sleep instead.');
     }
@@ -376,14 +415,22 @@ class Wavetank {
 
   async warnings() {
     const {warnings} = await this.call('GET', '/v1/warnings');
-    return [...warnings.map(warning => warning.message), ...this.#rounding.warnings()];
+    return warnings.map(warning => warning.message);
   }
   async checkWarnings() {
-    // A cluster that has ended has already failed every call of the test.
-    const found = await this.call('GET', '/v1/warnings').catch(() => ({failures: 0}));
+    const found = await this.call('GET', '/v1/warnings');
     if (found.failures <= this.#reportedFailures) return;
     this.#reportedFailures = found.failures;
     throw new WavetankError('warning', found.last_failure);
+  }
+  async [CHECK_END]() {
+    if (this.#isClosed) return;
+    await Promise.allSettled(this.#arming);
+    const result = await this.api.getTestResult({rules: this.#rules.splice(0), known_failures: this.#reportedFailures});
+    const problems = [...this.#builders].map(
+      ({point}) => `A rule at '${point}' has no effect, because it has no action such as crash() or observe().`);
+    if (result.problem) problems.push(result.problem);
+    if (problems.length > 0) throw new WavetankError('test_failed', problems.join('\n'));
   }
 
   async story() {
@@ -392,6 +439,16 @@ class Wavetank {
   }
 
   call(method, path, body) {
+    const addsRule = method === 'POST' && ['/v1/rules', '/v1/commands/add_rule'].includes(path);
+    const response = this.#send(method, path, body);
+    if (!addsRule) return response;
+    this.#arming.add(response);
+    return response.then(answer => {
+      this.#rules.push(answer.rule);
+      return answer;
+    }).finally(() => this.#arming.delete(response));
+  }
+  #send(method, path, body) {
     return new Promise((resolve, reject) => {
       const json = body === undefined ? undefined : JSON.stringify(body, rejectBytes);
       const request = http.request(this.control + path, {method, agent: false}, response => {
@@ -399,8 +456,8 @@ class Wavetank {
         response.setEncoding('utf8').on('data', part => { text += part; }).on('end', () => {
           if (!response.headers['content-type'].startsWith('application/json')) return resolve(text);
           const answer = JSON.parse(text);
-          if (response.statusCode < 400) return resolve(answer);
-          reject(new WavetankError(answer.error.code, answer.error.message));
+          if (response.statusCode >= 400) return reject(new WavetankError(answer.error.code, answer.error.message));
+          resolve(answer);
         });
       });
       request.on('error', error => {
@@ -411,6 +468,17 @@ class Wavetank {
   }
 
   async close() {
+    try {
+      await this[CHECK_END]();
+    } catch (error) {
+      error.message += '\nIn a `finally`, this replaces an earlier error of the test. withWavetank keeps that one.';
+      throw error;
+    } finally {
+      await this[STOP]();
+    }
+  }
+  async [STOP]() {
+    this.#isClosed = true;
     if (this.#worker) {
       const ended = this.#worker.stop();
       this.#worker = undefined;
@@ -425,7 +493,7 @@ class Wavetank {
     }
     if (this.#errors.trim()) process.stderr.write(this.#errors);
   }
-  async [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]() { await this.close(); }
+  async [Symbol.asyncDispose]() { await this.close(); }
 }
 for (const verb of ['crash', 'stop', 'restart', 'pause', 'resume']) {
   Wavetank.prototype[verb] = async function (broker) { await this.call('POST', `/v1/brokers/${broker}/${verb}`); };
@@ -470,7 +538,7 @@ function describeTimeout(tank, name) {
 async function runTest(tank, test, more) {
   try {
     await test(tank, ...more);
-    await tank.checkWarnings();
+    await tank[CHECK_END]();
   } catch (error) {
     // Jest has several kinds of Error.
     if (typeof error?.message === 'string') await addStory(error, tank, testName(more[0]));
@@ -492,7 +560,7 @@ function withWavetank(options, test) {
       const expire = report => {
         if (!tank) return;
         report(describeTimeout(tank, testName(context)));
-        tank.close();
+        tank[STOP]();
       };
       const timer = limit > TIMEOUT_MARGIN_MS && limit < 2 ** 31 && setTimeout(expire, limit - TIMEOUT_MARGIN_MS, text => {
         reject(new WavetankError('timed_out', `The test has reached the runner's timeout of ${limit} ms.\n${text}`));
@@ -507,7 +575,7 @@ function withWavetank(options, test) {
           await runTest(started, test, more);
         } finally {
           tank = undefined;
-          await started.close();
+          await started[STOP]();
         }
       }).finally(() => clearTimeout(timer)).then(resolve, reject);
     });

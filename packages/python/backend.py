@@ -1,4 +1,4 @@
-"""Builds the wheel of `./dev package python` around a finished program; needs nothing but Python 3.11.
+"""Builds the wheel of `./dev package python` around a finished program; needs nothing but Python.
 
 The program is the file that WAVETANK_PROGRAM names, its licences lie beside it. WAVETANK_ARCHITECTURE names its
 processor, if that is not this machine's. WAVETANK_WASM names the folder of the WebAssembly module, if there is one.

@@ -1,7 +1,7 @@
 #include "sim/broker/border.h"
 
 #include "sim/kernel/finding.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::broker {
 
@@ -33,13 +33,14 @@ void Border::warn(std::string_view rule, config::Reach reach, const std::string&
         " KoP would apply that rule, which Wavetank does not imitate. Set the option interop to unified to "
         "end this warning.";
   }
-  warn_leniently(kernel_, std::string(kInteropWarningPrefix).append(rule), fact + advice);
+  wt::warn(kernel_, WarningKind::interop, std::string(kInteropWarningPrefix).append(rule), fact + advice);
 }
 
 void Border::warn_of_ursa(std::string_view feature, const std::string& fact) {
   const std::string name = std::string(kUrsaWarningPrefix).append(feature);
   if (silences_ > 0 || !warned_.insert(name).second) return;
-  warn_leniently(kernel_, name, fact + " StreamNative documents that its Ursa engine does not support that.");
+  wt::warn(kernel_, WarningKind::interop, name,
+           fact + " StreamNative documents that its Ursa engine does not support that.");
 }
 
 }  // namespace wt::broker

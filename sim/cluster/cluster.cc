@@ -88,7 +88,8 @@ Cluster::Cluster(const ClusterOptions& options)
     observe(kernel_, events::MetadataCommit{*metadata_log_.image(), now});
   });
   kernel_.warnings().set_strict(options_.strict);
-  for (const auto& [name, message] : options_.warnings) warn(kernel_, name, message);
+  for (const auto& [name, message] : options_.warnings)
+    warn(kernel_, WarningKind::ignored_setting, name, message);
   if (options_.replicated) replication_ = std::make_shared<Replication>(*this);
   outside_ = links_.add_node("outside");
   metadata_node_ = links_.add_node("metadata-store");
@@ -288,6 +289,10 @@ void Cluster::start_transactions(BrokerSlot& slot, Process& process) {
 }
 
 // --- look-ups ---
+
+const ClusterNames& Cluster::seen_names() const noexcept {
+  return incidents_->names();
+}
 
 const IncidentList& Cluster::incidents() const noexcept {
   return incidents_->list();

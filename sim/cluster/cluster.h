@@ -48,6 +48,7 @@ class Watch;
 class Controllers;
 class IncidentList;
 class IncidentWatch;
+struct ClusterNames;
 class Replication;
 class StorageServices;
 
@@ -207,6 +208,7 @@ class Cluster {
   // Ids of all groups whose coordinators are there, ascending.
   std::vector<std::string> groups() const;
   const IncidentList& incidents() const noexcept;
+  const ClusterNames& seen_names() const noexcept;
   const deliveries::Watch& delivery_watch() const noexcept { return *delivery_watch_; }
   broker::Border& border() const noexcept { return *border_; }
   // What the controller knows, or what its log holds while no controller is active.

@@ -9,7 +9,7 @@ const IncidentKindRow& row_of(IncidentKind kind) {
   return *std::ranges::find(kIncidentKinds, kind, &IncidentKindRow::kind);
 }
 
-void IncidentList::add(Incident incident, TimeNs now_ns) {
+void IncidentList::add(Incident incident, TimeNs now_ns, std::set<std::string> topics) {
   for (std::string* const name :
        {&incident.topic, &incident.client_id, &incident.group, &incident.transaction}) {
     if (name->size() > kLongestName_bytes) *name = name->substr(0, kLongestName_bytes);
@@ -19,10 +19,15 @@ void IncidentList::add(Incident incident, TimeNs now_ns) {
   if (same != kept.entries.end()) {
     same->second.last_ns = now_ns;
     ++same->second.count;
+    same->second.topics.merge(topics);
     return;
   }
-  const Occurrences first{.number = ++last_number_, .first_ns = now_ns, .last_ns = now_ns, .count = 1};
-  kept.oldest_first.push_back(kept.entries.emplace(std::move(incident), first));
+  Occurrences first{.number = ++last_number_,
+                    .first_ns = now_ns,
+                    .last_ns = now_ns,
+                    .count = 1,
+                    .topics = std::move(topics)};
+  kept.oldest_first.push_back(kept.entries.emplace(std::move(incident), std::move(first)));
   if (kept.oldest_first.size() <= kMostOfKind) return;
   kept.entries.erase(kept.oldest_first.front());
   kept.oldest_first.pop_front();
@@ -35,9 +40,13 @@ FoundIncidents IncidentList::find(const IncidentFilter& filter) const {
     if (filter.kind && kind != *filter.kind) continue;
     found.dropped += kept.dropped;
     for (const auto& [incident, occurrences] : kept.entries) {
-      if ((filter.topic.empty() || incident.topic == filter.topic) &&
-          (filter.client_id.empty() || incident.client_id == filter.client_id))
-        found.entries.push_back({incident, occurrences});
+      if (!filter.client_id.empty() && incident.client_id != filter.client_id) continue;
+      const bool is_own = filter.topic.empty() || incident.topic == filter.topic;
+      if (!is_own && !occurrences.topics.contains(filter.topic)) continue;
+      Incident& listed = found.entries.emplace_back(FoundIncidents::Entry{incident, occurrences}).incident;
+      if (is_own) continue;
+      listed.topic = filter.topic;
+      listed.partition = -1;
     }
   }
   std::ranges::stable_sort(found.entries, {},

@@ -7,6 +7,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,21 +36,23 @@ struct IncidentKindRow {
   std::string_view name;
   // A client or a rule can repeat these for ever, so equal ones share an entry.
   bool folds_repeats;
+  bool has_topics;
+  bool has_client;
 };
 
 inline constexpr auto kIncidentKinds = std::to_array<IncidentKindRow>({
-    {IncidentKind::storage_fence, "storage_fence", true},
-    {IncidentKind::leader_epoch_fence, "leader_epoch_fence", true},
-    {IncidentKind::producer_fence, "producer_fence", true},
-    {IncidentKind::generation_fence, "generation_fence", true},
-    {IncidentKind::static_member_fence, "static_member_fence", true},
-    {IncidentKind::pulsar_producer_fence, "pulsar_producer_fence", true},
-    {IncidentKind::leader_change, "leader_change", false},
-    {IncidentKind::transaction_commit, "transaction_commit", false},
-    {IncidentKind::transaction_abort, "transaction_abort", false},
-    {IncidentKind::loss, "loss", true},
-    {IncidentKind::fault, "fault", true},
-    {IncidentKind::refusal, "refusal", true},
+    {IncidentKind::storage_fence, "storage_fence", true, true, false},
+    {IncidentKind::leader_epoch_fence, "leader_epoch_fence", true, true, true},
+    {IncidentKind::producer_fence, "producer_fence", true, true, true},
+    {IncidentKind::generation_fence, "generation_fence", true, false, true},
+    {IncidentKind::static_member_fence, "static_member_fence", true, false, true},
+    {IncidentKind::pulsar_producer_fence, "pulsar_producer_fence", true, true, true},
+    {IncidentKind::leader_change, "leader_change", false, true, false},
+    {IncidentKind::transaction_commit, "transaction_commit", false, true, false},
+    {IncidentKind::transaction_abort, "transaction_abort", false, true, false},
+    {IncidentKind::loss, "loss", true, true, false},
+    {IncidentKind::fault, "fault", true, true, true},
+    {IncidentKind::refusal, "refusal", true, true, true},
 });
 
 const IncidentKindRow& row_of(IncidentKind kind);
@@ -78,6 +81,8 @@ struct Occurrences {
   TimeNs first_ns = 0;
   TimeNs last_ns = 0;
   std::int64_t count = 0;
+  // It is found under these topics besides its own: those of its transaction, or of its request.
+  std::set<std::string> topics{};
 };
 
 struct IncidentFilter {
@@ -98,10 +103,10 @@ struct FoundIncidents {
 // Each kind has a limit of its own, so that no flood of one kind displaces another.
 class IncidentList {
  public:
-  static constexpr std::size_t kMostOfKind = 1000;
+  static constexpr std::size_t kMostOfKind = 10'000;
   static constexpr std::size_t kLongestName_bytes = 1000;
 
-  void add(Incident incident, TimeNs now_ns);
+  void add(Incident incident, TimeNs now_ns, std::set<std::string> topics = {});
   void clear() { kinds_.clear(); }
   FoundIncidents find(const IncidentFilter& filter) const;
 

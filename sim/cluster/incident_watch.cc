@@ -5,9 +5,11 @@
 #include "sim/broker/events.h"
 #include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/kafka_fences.h"
+#include "sim/cluster/transactions.h"
 #include "sim/controller/events.h"
 #include "sim/controller/names.h"
 #include "sim/faults/events.h"
+#include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/transactions/shard.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/events.h"
@@ -51,6 +53,12 @@ void name_struck_request(const FaultSite& site, std::int32_t error_code, Inciden
   }
 }
 
+std::set<std::string> topics_of(const auto& partitions) {
+  std::set<std::string> topics;
+  for (const auto& partition : partitions) topics.insert(partition.topic);
+  return topics;
+}
+
 std::int64_t topic_epoch_or_none(std::optional<std::uint64_t> epoch) {
   return epoch ? static_cast<std::int64_t>(*epoch) : -1;
 }
@@ -59,6 +67,23 @@ std::int64_t topic_epoch_or_none(std::optional<std::uint64_t> epoch) {
 
 IncidentWatch::IncidentWatch(Cluster& cluster)
     : cluster_(cluster), observation_(cluster.kernel().observers(), *this) {}
+
+void IncidentWatch::add(Incident incident, std::set<std::string> topics) {
+  names_.topics.add(incident.topic);
+  names_.clients.add(incident.client_id);
+  names_.groups.add(incident.group);
+  list_.add(std::move(incident), cluster_.kernel().now(), std::move(topics));
+}
+
+// Only these are kept with an incident, so that a client cannot make its entry grow.
+std::set<std::string> IncidentWatch::existing_topics(const FaultNames& names) const {
+  std::set<std::string> topics;
+  const controller::ImagePtr image = cluster_.image();
+  for (const FaultNames::Partition& named : names.partitions) {
+    if (image != nullptr && image->topic(named.topic) != nullptr) topics.insert(named.topic);
+  }
+  return topics;
+}
 
 std::int32_t IncidentWatch::broker_of(ProcessId process) const {
   for (const std::int32_t id : cluster_.broker_ids()) {
@@ -100,6 +125,11 @@ void IncidentWatch::on_call_refused(const events::CallRefused& refused) {
        .error = std::string(refused.refusal.error)});
 }
 
+void IncidentWatch::on_call_served(const events::CallServed& served) {
+  names_.clients.add(served.call.client);
+  names_.groups.add(served.call.group);
+}
+
 void IncidentWatch::on_fault_hit(const events::FaultHit& hit) {
   if (!hit.fault) return;
   const FaultSite& site = hit.site;
@@ -119,7 +149,9 @@ void IncidentWatch::on_fault_hit(const events::FaultHit& hit) {
                  .action = std::string(fault_action_name(hit.fault.action))};
   if (site.names != nullptr) name_struck_subjects(*site.names, hit.fault, fault);
   name_struck_request(site, responds ? hit.fault.error_code : 0, fault);
-  add(std::move(fault));
+  // A rule without a topic acts on all that the request names.
+  const bool is_for_all = site.names != nullptr && site.topic.empty() && hit.fault.topic.empty();
+  add(std::move(fault), is_for_all ? existing_topics(*site.names) : std::set<std::string>());
 }
 
 // --- logs and leaders ---
@@ -145,6 +177,7 @@ void IncidentWatch::on_log_loss(const events::LogLoss& lost) {
 
 void IncidentWatch::on_metadata_commit(const events::MetadataCommit& commit) {
   const auto compare = [this](const controller::TopicState* before, const controller::TopicState* now) {
+    if (before != nullptr && now == nullptr) names_.topics.add(before->name);
     if (before == nullptr || now == nullptr) return;
     for (std::int32_t index = 0; index < std::min(before->partition_count(), now->partition_count());
          ++index) {
@@ -178,6 +211,7 @@ void IncidentWatch::on_append_fenced(const events::AppendFenced& fence) {
 
 void IncidentWatch::on_kafka_handled(const events::KafkaHandled& handled) {
   injected_.erase(handled.request.connection.id);
+  names_.clients.add(handled.request.client_id);
   for (Incident& fence : fences_in(handled)) add(std::move(fence));
 }
 
@@ -185,7 +219,13 @@ void IncidentWatch::on_stale_producer(const events::StaleProducer& stale) {
   const auto injected = injected_.find(stale.request.connection.id);
   if (injected != injected_.end() && injected->second.contains(static_cast<std::int32_t>(stale.error)))
     return;
-  add(producer_fence_of(cluster_, stale));
+  std::set<std::string> topics = existing_topics(kafka::names_in(stale.request));
+  if (const auto known = transaction_topics_.find(stale.transactional_id);
+      known != transaction_topics_.end()) {
+    if (const auto later = known->second.upper_bound(stale.epoch); later != known->second.begin())
+      topics.insert(std::prev(later)->second.begin(), std::prev(later)->second.end());
+  }
+  add(producer_fence_of(cluster_, stale), std::move(topics));
 }
 
 void IncidentWatch::on_pulsar_fence(const events::PulsarFence& fence) {
@@ -213,9 +253,26 @@ void IncidentWatch::on_transaction_write(const events::TransactionWrite& write) 
   if (log.leader_epoch() > known.coordinator_epoch) known = {log.leader_epoch(), log.applied_offset()};
 }
 
+void IncidentWatch::remember_topics(std::string_view transactional_id, std::int16_t epoch,
+                                    std::set<std::string> topics) {
+  constexpr std::size_t kMostEpochs = 16;
+  auto known = transaction_topics_.find(transactional_id);
+  if (known == transaction_topics_.end()) {
+    if (transaction_topics_.size() == kMostRemembered) transaction_topics_.erase(transaction_topics_.begin());
+    known = transaction_topics_.try_emplace(std::string(transactional_id)).first;
+  }
+  auto& by_epoch = known->second;
+  // The epochs begin anew with another producer id, and when a coordinator replays its log.
+  by_epoch.erase(by_epoch.upper_bound(epoch), by_epoch.end());
+  by_epoch[epoch] = std::move(topics);
+  if (by_epoch.size() > kMostEpochs) by_epoch.erase(by_epoch.begin());
+}
+
 // A decision counts when it is first read, which a successor does if its writer has died.
 void IncidentWatch::on_transaction_change(const events::TransactionChange& change) {
   const kafka::Transaction& decided = change.entry.now;
+  if (decided.state == kafka::TransactionState::ongoing)
+    remember_topics(change.transactional_id, decided.producer.epoch, topics_of(decided.partitions));
   if (!kafka::is_preparing(decided.state)) return;
   const broker::ReplayedLog& log = change.shard.log();
   const auto known = transaction_logs_.find(log.partition().identity().index);
@@ -225,7 +282,8 @@ void IncidentWatch::on_transaction_change(const events::TransactionChange& chang
   add({.kind = commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
        .broker = change.shard.host().id(),
        .transaction = std::string(change.transactional_id),
-       .current_epoch = decided.producer.epoch});
+       .current_epoch = decided.producer.epoch},
+      topics_of(decided.partitions));
 }
 
 // The decision and the completion are both reported, unless a coordinator finds one of them in its log.
@@ -242,7 +300,8 @@ void IncidentWatch::on_pulsar_transaction_change(const events::PulsarTransaction
   const std::string log_name = controller::kafka_topic_name(controller::kPulsarCoordinatorTopic);
   add({.kind = commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
        .broker = state_of(log_name, static_cast<std::int32_t>(change.id.coordinator)).leader,
-       .transaction = change.id.text()});
+       .transaction = change.id.text()},
+      topics_of(find_transaction(cluster_, change.id.text()).value_or(TransactionView()).partitions));
 }
 
 }  // namespace wt::cluster

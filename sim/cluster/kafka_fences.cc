@@ -203,12 +203,17 @@ Incident producer_fence_of(Cluster& cluster, const events::StaleProducer& stale)
   fence.epoch = stale.epoch;
   if (const auto transaction = find_transaction(cluster, stale.transactional_id))
     fence.current_epoch = transaction->epoch;
-  // The fence is that of the producer, so the first partition of a Produce stands for all.
+  // The fence is that of the producer, so the first partition of a Produce that exists stands for all.
   const auto* const produce = stale.request.request.body.get<kafka::ProduceRequest>();
-  if (produce == nullptr || produce->topic_data.empty()) return fence;
-  const auto& topic = produce->topic_data.front();
-  fence.topic = topic.name.empty() ? stale.request.broker.topic_name(topic.topic_id) : topic.name;
-  if (!topic.partition_data.empty()) fence.partition = topic.partition_data.front().index;
+  if (produce == nullptr) return fence;
+  for (const auto& topic : produce->topic_data) {
+    const std::string name =
+        topic.name.empty() ? stale.request.broker.topic_name(topic.topic_id) : topic.name;
+    if (stale.request.broker.image().topic(name) == nullptr) continue;
+    fence.topic = name;
+    if (!topic.partition_data.empty()) fence.partition = topic.partition_data.front().index;
+    break;
+  }
   return fence;
 }
 

@@ -81,8 +81,9 @@ struct ClusterOptions {
   std::size_t scan_bytes = 1 << 20;          // One read of a coordinator's load or of a compaction.
   bool start_stopped = false;                // The controller and the brokers start only on command.
   bool activation_barrier = true;  // Only the replay of an earlier release's recording turns it off.
-  // A load means what it did up to 0.9.0. Only the replay of such a release's recording turns it on.
-  bool loads_as_recorded = false;
+  // The cluster replays a recording of 0.9.0 or earlier, in which loads had another meaning, and rules and
+  // commands that cannot act were carried out.
+  bool is_recorded_by_0_9 = false;
 
   // A crash is noticed when the broker's session expires, as in reality, instead of at once.
   bool crash_by_session = false;

@@ -7,6 +7,10 @@
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/kafka/server/service.h"
+#include "sim/kafka/transactions/coordinator.h"
+#include "sim/pulsar/topics/topics.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::cluster {
 namespace {
@@ -148,6 +152,23 @@ bool has_recovered(const Cluster& cluster) {
     }
   });
   return is_whole;
+}
+
+bool is_coordinator_ready(Cluster& cluster, const PartitionView& partition) {
+  const std::int32_t index = partition.partition;
+  kafka::KafkaService* const service = cluster.kafka_service(partition.leader);
+  if (service == nullptr) return false;
+  if (partition.topic == kafka::kOffsetsTopic) {
+    const auto& shards = service->groups().shards();
+    return shards.contains(index) && shards.at(index)->state() == kafka::GroupShard::State::ready;
+  }
+  if (partition.topic == kafka::kTransactionsTopic) {
+    const auto& shards = service->transactions().shards();
+    return shards.contains(index) && shards.at(index)->log().ready();
+  }
+  const pulsar::Topics* const topics = cluster.pulsar_topics(partition.leader);
+  return topics == nullptr ||
+         topics->transactions().coordinator(static_cast<std::uint64_t>(index)) != nullptr;
 }
 
 }  // namespace wt::cluster

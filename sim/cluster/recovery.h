@@ -4,6 +4,7 @@
 namespace wt::cluster {
 
 class Cluster;
+struct PartitionView;
 
 // Gives all links their default latency, and unblocks and unclogs them.
 void restore_links(Cluster& cluster);
@@ -19,5 +20,7 @@ void renew_sessions(Cluster& cluster);
 bool hasten_recovery(Cluster& cluster);
 // Whether all brokers are unfenced, all logs with a leader are open, and all their replicas are in sync.
 bool has_recovered(const Cluster& cluster);
+// Whether the leader of a partition of a coordinator's topic has loaded it.
+bool is_coordinator_ready(Cluster& cluster, const PartitionView& partition);
 
 }  // namespace wt::cluster

@@ -22,7 +22,8 @@ void Replication::attach(broker::Broker& broker, broker::Peers& peers) {
   const std::string_view selector = configs.get(config::broker::kReplicaSelectorClass);
   options.reads_by_rack = selector.ends_with("RackAwareReplicaSelector");
   if (!options.reads_by_rack && !selector.empty()) {
-    warn(cluster_.kernel(), std::string(config::broker::kReplicaSelectorClass.name),
+    warn(cluster_.kernel(), WarningKind::ignored_setting,
+         std::string(config::broker::kReplicaSelectorClass.name),
          "The broker config 'replica.selector.class' has no effect unless it names the "
          "RackAwareReplicaSelector.");
   }

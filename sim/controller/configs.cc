@@ -64,9 +64,9 @@ Error warn_of_configs(const ControllerOptions& options, TimeNs now_ns, ConfigRes
         config::warning_about(type, name, value, config::SetAt::run_time, options.replicated);
     if (limits_unknown_listener(options, name)) warning = config::unknown_listener_warning(name);
     if (!warning) continue;
-    const bool refused = options.warnings->strict();
-    options.warnings->add(name, *warning, now_ns, refused);
-    if (refused) return Error(ErrorCode::kInvalidConfig, strict_refusal(*warning));
+    const Status allowed =
+        options.warnings->add_or_refuse(WarningKind::ignored_setting, name, *warning, now_ns);
+    if (!allowed.ok()) return Error(ErrorCode::kInvalidConfig, std::string(message_of(allowed)));
   }
   return {};
 }

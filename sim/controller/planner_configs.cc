@@ -222,8 +222,8 @@ Error warn_of_dead_letter_topic(const Planner& planner, const IncrementalAlterCo
   if (has_effect || warnings == nullptr || std::ranges::none_of(resource.ops, names_topic)) return {};
   const std::string warning =
       "The group config '" + std::string(kKey) + "' has an effect only with the feature share.version=2.";
-  warnings->add(kKey, warning, planner.now(), warnings->strict());
-  return warnings->strict() ? Error(ErrorCode::kInvalidConfig, strict_refusal(warning)) : Error();
+  const Status allowed = warnings->add_or_refuse(WarningKind::ignored_setting, kKey, warning, planner.now());
+  return allowed.ok() ? Error() : Error(ErrorCode::kInvalidConfig, std::string(message_of(allowed)));
 }
 
 Error alter_resource(Planner& planner, const IncrementalAlterConfigs::Resource& resource,

@@ -11,7 +11,7 @@
 #include "sim/controller/policies.h"
 #include "sim/controller/restoring.h"
 #include "sim/controller/storage_profiles.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::controller {
 namespace {
@@ -294,9 +294,10 @@ CreateTopics::Response plan(Planner& planner, const CreateTopics& request) {
     Warnings* const warnings = planner.options().warnings;
     if (!result.error.ok() || request.validate_only || warnings == nullptr) continue;
     if (const std::optional<std::string> hidden = find_dotted_topic(planner.image(), name))
-      warn_leniently(*warnings, planner.now(), "kafka.names." + name,
-                     "The new topic " + name + " has the dotted name of " + *hidden +
-                         ". Kafka clients that use this name now reach the new topic.");
+      warnings->add(WarningKind::ambiguous_name, "kafka.names." + name,
+                    "The new topic " + name + " has the dotted name of " + *hidden +
+                        ". Kafka clients that use this name now reach the new topic.",
+                    planner.now());
   }
   CreateTopics::Response response;
   for (auto& [name, result] : results) response.results.push_back(std::move(result));

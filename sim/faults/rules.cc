@@ -6,8 +6,8 @@
 #include "sim/faults/events.h"
 #include "sim/faults/points.h"
 #include "sim/faults/retired.h"
-#include "sim/kernel/leniency.h"
 #include "sim/kernel/status.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt {
 namespace {
@@ -141,21 +141,6 @@ Status check_point(const FaultRule& rule) {
              (filters.empty() ? "It has no filters." : "Supported filters: " + filters + "."));
 }
 
-Status check(const FaultRule& rule) {
-  if (Status placed = check_point(rule); !placed.ok()) return placed;
-  if (rule.count == 0 || rule.count < -1) return bad("count must be positive, or -1 for always");
-  const bool signals = rule.action == FaultAction::kill_client ||
-                       rule.action == FaultAction::kill_client_after ||
-                       rule.action == FaultAction::pause_client;
-  if (rule.restart && !signals) return bad("restart needs kill_client, kill_client_after or pause_client");
-  if (rule.every == 0) return bad("every must be positive");
-  if (rule.probability_ppm > kPpmAlways) return bad("a probability is at most 1000000 parts per million");
-  if (rule.steps.size() > kMaxSteps) return bad("a rule has at most 10000 steps");
-  bool negative = rule.delay_ns < 0;
-  for (const FaultStep& step : rule.steps) negative = negative || step.delay_ns < 0;
-  return negative ? bad("a delay cannot be negative") : ok_status();
-}
-
 template <class Names>
 bool has(const Names& names, std::string_view wanted) {
   return std::find(names.begin(), names.end(), wanted) != names.end();
@@ -202,9 +187,9 @@ void warn_of_dotted_filter(Kernel& kernel, const FaultRule& rule, const FaultSit
                                                               : std::string(topic.substr(scheme_end + 3));
     std::ranges::replace(dotted, '/', '.');
     if (!topic_matches(rule.topic, dotted)) return;
-    warn_leniently(kernel, "rule.topic." + rule.topic,
-                   "The rule for '" + rule.topic + "' does not act on " + std::string(topic) +
-                       ". To cover that topic, spell the filter like this name, not in the dotted form.");
+    warn(kernel, WarningKind::idle_rule, "rule.topic." + rule.topic,
+         "The rule for '" + rule.topic + "' does not act on " + std::string(topic) +
+             ". To cover that topic, spell the filter like this name, not in the dotted form.");
   };
   check(site.topic);
   if (site.names == nullptr) return;
@@ -299,9 +284,24 @@ bool needs_other_controllers(std::string_view pattern, bool quorum) {
   return names_any;
 }
 
+Status check_rule(const FaultRule& rule) {
+  if (Status placed = check_point(rule); !placed.ok()) return placed;
+  if (rule.count == 0 || rule.count < -1) return bad("count must be positive, or -1 for always");
+  const bool signals = rule.action == FaultAction::kill_client ||
+                       rule.action == FaultAction::kill_client_after ||
+                       rule.action == FaultAction::pause_client;
+  if (rule.restart && !signals) return bad("restart needs kill_client, kill_client_after or pause_client");
+  if (rule.every == 0) return bad("every must be positive");
+  if (rule.probability_ppm > kPpmAlways) return bad("a probability is at most 1000000 parts per million");
+  if (rule.steps.size() > kMaxSteps) return bad("a rule has at most 10000 steps");
+  bool negative = rule.delay_ns < 0;
+  for (const FaultStep& step : rule.steps) negative = negative || step.delay_ns < 0;
+  return negative ? bad("a delay cannot be negative") : ok_status();
+}
+
 absl::StatusOr<RuleId> FaultRules::add(FaultRule rule) {
   if (!rule.steps.empty()) rule.count = static_cast<std::int64_t>(rule.steps.size());
-  if (Status checked = check(rule); !checked.ok()) return checked;
+  if (Status checked = check_rule(rule); !checked.ok()) return checked;
   if (rules_.size() >= kMaxRules) {
     return make_status(StatusCode::kResourceExhausted, "there are 10000 rules already; remove some");
   }
@@ -343,6 +343,8 @@ bool FaultRules::release(RuleId id, std::size_t count) {
 
 bool FaultRules::remove(RuleId id) {
   if (!release(id)) return false;
+  if (std::optional<RuleState> state = unused(id)) removed_unused_.emplace(id, *std::move(state));
+  if (removed_unused_.size() > kMaxRules) removed_unused_.erase(removed_unused_.begin());
   disarm(rules_.at(id));
   rules_.erase(id);
   return true;
@@ -373,6 +375,23 @@ std::vector<FaultRules::RuleState> FaultRules::all() const {
   std::vector<RuleState> states;
   for (const auto& [id, armed] : rules_) states.push_back(state_of(id, armed));
   return states;
+}
+
+std::optional<FaultRules::RuleState> FaultRules::unused(RuleId id) const {
+  if (is_disturbed_) return std::nullopt;
+  if (const auto removed = removed_unused_.find(id); removed != removed_unused_.end()) return removed->second;
+  const auto found = rules_.find(id);
+  if (found == rules_.end()) return std::nullopt;
+  const Armed& armed = found->second;
+  const FaultRule& rule = armed.rule;
+  const bool has_had_chance = rule.probability_ppm < kPpmAlways && armed.passes >= rule.skip + rule.every;
+  if (rule.count < 0 || rule.may_stay_unused || armed.hits > 0 || armed.is_read || has_had_chance)
+    return std::nullopt;
+  return state_of(id, armed);
+}
+
+void FaultRules::note_read(RuleId id) {
+  if (const auto found = rules_.find(id); found != rules_.end()) found->second.is_read = true;
 }
 
 FaultDecision FaultRules::decide(const FaultSite& site) {

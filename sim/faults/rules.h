@@ -94,6 +94,7 @@ struct FaultRule {
   std::int32_t target_broker = -1;
   // With kill_client and pause_client: another instance of the client's process is started.
   bool restart = false;
+  bool may_stay_unused = false;  // See FaultRules::unused().
   // Instead of `action`: the n-th hit does the n-th step, and after the last one the rule is used up.
   std::vector<FaultStep> steps;
 
@@ -136,6 +137,9 @@ struct FaultNotice {
   bool restart = false;
 };
 
+// Returns what FaultRules::add() would refuse in the rule, whatever the cluster is like.
+absl::Status check_rule(const FaultRule& rule);
+
 class FaultRules {
  public:
   explicit FaultRules(Kernel& kernel) : kernel_(kernel) {}
@@ -170,6 +174,13 @@ class FaultRules {
   std::optional<RuleState> state(RuleId id) const;
   std::vector<RuleState> all() const;
 
+  // Returns a present or removed rule that fails its test: it has a count and never fired, and nobody has
+  // read its hits. None of these three functions changes the course of a run.
+  std::optional<RuleState> unused(RuleId id) const;
+  void note_read(RuleId id);
+  // Injected faults can keep a test from reaching the point of its own rule.
+  void set_disturbed(bool is_disturbed) noexcept { is_disturbed_ = is_disturbed; }
+
   // The first armed rule that matches, in order of their ids, counted as a hit. Rules that only observe
   // count their hits too, and never stand in the way of a later rule.
   FaultDecision decide(const FaultSite& site);
@@ -196,6 +207,7 @@ class FaultRules {
     FaultRule rule;
     std::uint64_t passes = 0;
     std::uint64_t hits = 0;
+    bool is_read = false;
     std::vector<PointAwaiter*> held;
     std::array<bool, kFaultPaths> paths = {};  // where it can act; nowhere once it is used up
   };
@@ -208,6 +220,8 @@ class FaultRules {
   std::map<RuleId, Armed> rules_;
   std::array<std::size_t, kFaultPaths> armed_ = {};  // how many of them
   RuleId next_id_ = 1;
+  std::map<RuleId, RuleState> removed_unused_;  // the latest ones
+  bool is_disturbed_ = false;
   bool has_throttled_ = false;
   Executor executor_;
   Listener listener_;

@@ -1,5 +1,6 @@
 #include "sim/kernel/warnings.h"
 
+#include <array>
 #include <utility>
 
 #include "sim/kernel/kernel.h"
@@ -15,26 +16,36 @@ std::string bounded(std::string_view text) {
   return std::string(text.substr(0, size)) + "…";
 }
 
+constexpr std::array kSeverities = {
+#define WT_WARNING(kind, severity) WarningSeverity::severity,
+#include "sim/kernel/warnings.inc"
+};
+
 }  // namespace
 
-void Warnings::add(std::string_view name, std::string_view message, TimeNs now_ns, bool refused) {
-  Warning warning{bounded(name), bounded(message), now_ns, 1};
-  if (strict_ && !refused) {
+std::string Warnings::error_of(WarningKind kind, std::string_view message) const {
+  const WarningSeverity severity = kSeverities.at(static_cast<std::size_t>(kind));
+  if (severity == WarningSeverity::error) return bounded(message);
+  return severity == WarningSeverity::warning && strict_ ? strict_refusal(bounded(message)) : "";
+}
+
+void Warnings::add(WarningKind kind, std::string_view name, std::string_view message, TimeNs now_ns) {
+  if (std::string error = error_of(kind, message); !error.empty()) {
     ++failures_;
-    last_failure_ = warning.message;
+    last_failure_ = std::move(error);
   }
-  count(std::move(warning));
+  count(kind, name, message, now_ns);
 }
 
-void Warnings::add_difference(std::string_view name, std::string_view message, TimeNs now_ns) {
-  count({.name = bounded(name),
-         .message = bounded(message),
-         .time_ns = now_ns,
-         .count = 1,
-         .has_spared_client = true});
+Status Warnings::add_or_refuse(WarningKind kind, std::string_view name, std::string_view message,
+                               TimeNs now_ns) {
+  count(kind, name, message, now_ns);
+  const std::string error = error_of(kind, message);
+  return error.empty() ? ok_status() : make_status(StatusCode::kInvalidArgument, error);
 }
 
-void Warnings::count(Warning warning) {
+void Warnings::count(WarningKind kind, std::string_view name, std::string_view message, TimeNs now_ns) {
+  Warning warning{bounded(name), bounded(message), now_ns, 1, kind == WarningKind::difference};
   if (all_.size() >= kMaxNames && !index_by_name_.contains(warning.name)) {
     warning.name = kOverflowName;
     warning.has_spared_client = false;
@@ -56,14 +67,16 @@ std::uint64_t Warnings::observe(std::function<void(const Warning&)> observer) {
   return next_observer_++;
 }
 
-void warn(Kernel& kernel, std::string_view name, std::string_view message) {
-  kernel.warnings().add(name, message, kernel.now(), false);
+void warn(Kernel& kernel, WarningKind kind, std::string_view name, std::string_view message) {
+  kernel.warnings().add(kind, name, message, kernel.now());
 }
 
-Status warn_or_refuse(Kernel& kernel, std::string_view name, std::string_view message) {
-  Warnings& warnings = kernel.warnings();
-  warnings.add(name, message, kernel.now(), warnings.strict());
-  return warnings.strict() ? make_status(StatusCode::kInvalidArgument, strict_refusal(message)) : ok_status();
+Status warn_or_refuse(Kernel& kernel, WarningKind kind, std::string_view name, std::string_view message) {
+  return kernel.warnings().add_or_refuse(kind, name, message, kernel.now());
+}
+
+void warn_of_difference(Kernel& kernel, const std::string& name, std::string_view message) {
+  warn(kernel, WarningKind::difference, "difference." + name, message);
 }
 
 std::string strict_refusal(std::string_view message) {

@@ -1,7 +1,6 @@
 // Warnings tell the user that something was accepted although it has no effect, or is not implemented.
 //
-//   warn(kernel, "log.flush.interval.ms", "The broker config 'log.flush.interval.ms' has no effect.");
-//   if (Status status = warn_or_refuse(kernel, name, sentence); !status.ok()) return error_response(status);
+//   warn(kernel, WarningKind::ignored_setting, name, "The broker config 'num.io.threads' has no effect.");
 //
 // A warning reaches standard error, the timeline, the query `warnings` and the output of a failed test. It
 // leaves no mark in the trace, so the harness may raise one as well, on the thread that drives the
@@ -23,6 +22,17 @@ namespace wt {
 
 class Kernel;
 
+enum class WarningSeverity : std::uint8_t {
+  note,     // It never fails a run.
+  warning,  // It is an error in strict mode.
+  error,    // What raises it is refused, or else the run fails at its end.
+};
+
+enum class WarningKind : std::uint8_t {
+#define WT_WARNING(kind, severity) kind,
+#include "sim/kernel/warnings.inc"
+};
+
 struct Warning {
   std::string name;     // Warnings with the same name are counted in one entry.
   std::string message;  // It is the sentence of the first occurrence.
@@ -38,18 +48,17 @@ class Warnings {
   static constexpr std::size_t kMaxText_bytes = 1000;
   static constexpr std::string_view kOverflowName = "too.many.warnings";
 
-  // In strict mode, whatever can be refused is refused, and any other warning fails the run.
   void set_strict(bool strict) noexcept { strict_ = strict; }
-  bool strict() const noexcept { return strict_; }
 
-  // `refused` says that the caller has reported it as an error, so that it need not fail a strict run.
-  void add(std::string_view name, std::string_view message, TimeNs now_ns, bool refused);
-  // Adds one with Warning::has_spared_client, which never fails a strict run.
-  void add_difference(std::string_view name, std::string_view message, TimeNs now_ns);
+  // `name` is the setting, route or API, and `message` is a sentence that names it and contains no secret.
+  void add(WarningKind kind, std::string_view name, std::string_view message, TimeNs now_ns);
+  // Returns InvalidArgument instead of failing the run. The caller must then refuse the request.
+  [[nodiscard]] Status add_or_refuse(WarningKind kind, std::string_view name, std::string_view message,
+                                     TimeNs now_ns);
 
   // They are in the order of their first occurrence.
   const std::vector<Warning>& all() const noexcept { return all_; }
-  // Counts the occurrences that fail a strict run, and returns the message of the latest.
+  // Counts the occurrences that fail the run, and returns the error of the latest.
   std::uint64_t failures() const noexcept { return failures_; }
   const std::string& last_failure() const noexcept { return last_failure_; }
 
@@ -59,7 +68,9 @@ class Warnings {
   void forget(std::uint64_t observer) { observers_.erase(observer); }
 
  private:
-  void count(Warning warning);
+  // Returns the sentence of the error, or an empty one if the warning is none.
+  std::string error_of(WarningKind kind, std::string_view message) const;
+  void count(WarningKind kind, std::string_view name, std::string_view message, TimeNs now_ns);
 
   std::vector<Warning> all_;
   std::map<std::string, std::size_t, std::less<>> index_by_name_;
@@ -70,13 +81,11 @@ class Warnings {
   bool strict_ = false;
 };
 
-// Raises a warning about something that cannot be refused. It fails a strict run. `name` is the setting,
-// route or API, and `message` is a sentence that names it and contains no secret.
-void warn(Kernel& kernel, std::string_view name, std::string_view message);
-
-// Raises a warning about a request. In strict mode it returns InvalidArgument with the message, and the
-// caller must refuse the request.
-[[nodiscard]] Status warn_or_refuse(Kernel& kernel, std::string_view name, std::string_view message);
+// These call Warnings::add() and Warnings::add_or_refuse() at the kernel's time.
+void warn(Kernel& kernel, WarningKind kind, std::string_view name, std::string_view message);
+[[nodiscard]] Status warn_or_refuse(Kernel& kernel, WarningKind kind, std::string_view name,
+                                    std::string_view message);
+void warn_of_difference(Kernel& kernel, const std::string& name, std::string_view message);
 
 // Returns the sentence with which strict mode refuses something that would have raised `message`.
 std::string strict_refusal(std::string_view message);

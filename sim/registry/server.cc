@@ -212,7 +212,7 @@ void Server::trace(const Outcome& outcome, const std::string& subject) {
     process_.trace("registry.ignored"_label, scope, name);
     observe(process_,
             events::RegistryChange{.kind = ChangeKind::ignored, .subject = subject, .value = ignored.name});
-    warn(process_.kernel(), "registry." + ignored.name,
+    warn(process_.kernel(), WarningKind::ignored_setting, "registry." + ignored.name,
          "The schema registry's " + std::string(ignored.kind) + " '" + ignored.name + "' has no effect.");
   }
 }

@@ -64,7 +64,7 @@ def compare(program: str, folder: Path, count: int, runs: int) -> tuple[Cost, Co
     produced = [measure(program, [], values, dump if run == 0 else None) for run in range(runs)]
     loaded = [measure(program, ["--load", str(dump)], None) for _ in range(runs)]
     best = min(produced, key=lambda cost: cost.wall_s), min(loaded, key=lambda cost: cost.wall_s)
-    for name, cost in zip(("kcat", "--load"), best):
+    for name, cost in zip(("kcat", "--load"), best, strict=False):
         print(f"{count:>10,} records, {name:<6} {cost.wall_s:7.2f} s {cost.cpu_s:7.2f} s CPU {cost.peak_mib:7.0f} MiB")
     return best
 

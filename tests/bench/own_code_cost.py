@@ -66,7 +66,7 @@ def main():
     prefix, wavetank = (Path(one).resolve() for one in sys.argv[1:])
     with tempfile.TemporaryDirectory() as folder:
         program = f"{folder}/cost"
-        subprocess.run(["c++", "-O1", "-std=c++20", f"-I{prefix}/include", f"-I{ROOT}", "-xc++", "-", f"-L{prefix}/lib",
+        subprocess.run(["c++", "-O1", "-std=c++23", f"-I{prefix}/include", f"-I{ROOT}", "-xc++", "-", f"-L{prefix}/lib",
                         f"-Wl,-rpath,{prefix}/lib", "-lwavetank", "-lrdkafka++", "-pthread", "-o", program],
                        input=PROGRAM, text=True, check=True)
         own_class = (wavetank, "test", "--", program, "class")

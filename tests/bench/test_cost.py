@@ -2,7 +2,7 @@
 
   test_cost.py PROGRAM [--rounds N] [--without-real-time] -- COMMAND...
 
-It also prints what --isolated costs, what --postgres adds to each further seed, and what a seed with --max-delay costs.
+It also prints what private files cost, what --postgres adds to a further seed, and what a seed with --max-delay costs.
 The figures are medians. Memory is the largest sum of the PSS of all descendants, sampled ten times a second.
 """
 import argparse
@@ -53,7 +53,8 @@ def measure(command):
 
 
 def further_seed_s(test):
-    one, many = (measure([*test, f"--seeds={count}", "--", "true"]) for count in (1, 1 + FURTHER_SEEDS))
+    one, many = (measure([*test, "--allow=no-test", f"--seeds={count}", "--", "true"])
+                 for count in (1, 1 + FURTHER_SEEDS))
     assert one[-1] == many[-1] == 0, f"{test} has failed"
     return (many[0] - one[0]) / FURTHER_SEEDS
 
@@ -75,7 +76,7 @@ def main():
     arguments = parser.parse_args()
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)  # The CPU time of a run's orphans counts too.
     test = [arguments.program, "test"]
-    starts = {"real time": [], "wavetank test": [*test, "--"], "--isolated": [*test, "--isolated", "--"]}
+    starts = {"real time": [], "--real-files": [*test, "--real-files", "--"], "wavetank test": [*test, "--"]}
     if arguments.without_real_time:
         del starts["real time"]
     rounds = [{name: measure(start + arguments.command) for name, start in starts.items()}
@@ -86,8 +87,8 @@ def main():
         wall_s, cpu_s, peak_mib = map(statistics.median, figures)
         costs[name] = cpu_s, max(1, peak_mib)
         print(f"{name:14}{wall_s:9.3f} s{cpu_s:9.3f} CPU s{peak_mib:7.0f} MiB   exit codes {sorted(set(codes))}")
-    cpu, memory = (one / plain for one, plain in zip(costs["--isolated"], costs["wavetank test"], strict=True))
-    print(f"--isolated takes {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.2)")
+    cpu, memory = (one / plain for one, plain in zip(costs["wavetank test"], costs["--real-files"], strict=True))
+    print(f"private files take {cpu:.2f} times the CPU time, and {memory:.2f} times the memory (limit 1.1)")
     print(f"--postgres adds {further_seed_s([*test, '--postgres']) - further_seed_s(test):.2f} s to a seed (limit 0.5)")
     delayed, calm = (cost_of_seed([*test, option], arguments.command) for option in ("--max-delay=1s", "--isolated"))
     cpu, memory = (one / plain for one, plain in zip(delayed, calm, strict=True))

@@ -169,7 +169,7 @@ def run_go(folder, imports, parts):
     tests = [f'func Test{kind.title()}(t *testing.T) {{\ntank := wavetank.Attach(t, "{address}")\n{code}\n}}'
              for kind, address, code in parts]
     save(folder / "lines_test.go", "package lines", 'import "testing"', 'import "wavetank"', *imports, *tests)
-    save(folder / "go.mod", "module lines", "go 1.21", "require wavetank v0.0.0", "replace wavetank => ./package")
+    save(folder / "go.mod", "module lines", "go 1.27", "require wavetank v0.0.0", "replace wavetank => ./package")
     shutil.copytree(SOURCE / "packages/go", folder / "package")
     (folder / "package/program.gz").touch()  # Packaging puts the program there, and attaching does not need it.
     run("go", "test", "-vet=off", "-count=1", cwd=folder, env={**os.environ, "GOPROXY": "off", "GOTOOLCHAIN": "local"})

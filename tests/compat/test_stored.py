@@ -105,7 +105,7 @@ class Recordings(Scratch):
             reported = wavetank("report", file, "-o", page)
             self.assertEqual(reported.returncode, 0, reported.stderr)
             partitions = data_of(page)["partitions"]
-            ends = {one["name"]: dict(zip(PARTITION_FIELDS, one["points"][-1][1:])) for one in partitions}
+            ends = {one["name"]: dict(zip(PARTITION_FIELDS, one["points"][-1][1:], strict=False)) for one in partitions}
             self.assertEqual(ends, {f"{topic}-{number}": end for topic, about in facts["topics"].items()
                                     for number, end in enumerate(about["ends"])})
         self.each(check)
@@ -137,7 +137,7 @@ class OtherFiles(Scratch):
 
     def test_the_former_names_of_fault_points_take_rules(self):
         with serve() as cluster:
-            for point in ["metadata.session", "kafka.fetch.received", "kafka.fetch.answered", "kafka.produce.answered"]:
+            for point in ["kafka.fetch.received", "kafka.fetch.answered", "kafka.produce.answered"]:
                 status, response = cluster.call("POST", "/v1/rules", {"point": point, "action": "observe"})
                 self.assertLess(status, 300, response)
 
@@ -158,7 +158,8 @@ class OtherFiles(Scratch):
             for name in ("command", "planned", "roles", "warnings", "limits"):
                 self.assertEqual(merged[name], written[name])
             for name in ("runs", "findings"):
-                kept = [{field: new[field] for field in old} for old, new in zip(written[name], merged[name])]
+                kept = [{field: new[field] for field in old}
+                        for old, new in zip(written[name], merged[name], strict=False)]
                 self.assertEqual(kept, written[name])
 
     def test_dumps_load(self):

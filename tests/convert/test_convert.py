@@ -343,7 +343,7 @@ class FaultPoints(Conversions):
 
 
 class Diagnosed(Conversions):
-    PACKAGES = ("confluent-kafka[avro,json,protobuf]==2.16.1", "pulsar-client==3.13.0")
+    PACKAGES = ("confluent-kafka[avro,json,protobuf]==2.16.2", "pulsar-client==3.13.0")
 
     def story_of(self, situation, *flags):
         python = client_python(*self.PACKAGES)

@@ -22,7 +22,9 @@ class SameDiagnosis(Conversions):
         for recording in sorted(self.folder.glob("*.wtj")):
             done = subprocess.run([PROGRAMS / "wavetank", "convert", recording], capture_output=True, text=True,
                                   check=False)
-            if done.returncode != 0 or "diagnosis lacks" in done.stderr:
+            # Such a scenario has the whole diagnosis, and is merely no regression test.
+            expected_code = 3 if "only in part: no step fails without its faults" in done.stderr else 0
+            if done.returncode != expected_code or "diagnosis lacks" in done.stderr:
                 found[recording.stem] = done.stderr
         return found
 

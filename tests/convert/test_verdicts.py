@@ -18,13 +18,13 @@ CRASHES = 'call("crash_leader", topic="orders")\n' * 2
 
 
 class Verdicts(Conversions):
-    def verdict_of(self, script):
+    def verdict_of(self, script, code=0):
         self.wavetank("serve", "--topic", "orders", "--record", "run.wtj", "--", sys.executable, "-c", START + script)
         self.assertIn("its redelivery count was 0", self.wavetank("inspect", "--story", "run.wtj").stderr)
-        return self.wavetank("convert", "run.wtj").stderr
+        return self.wavetank("convert", "run.wtj", code=code).stderr
 
     def test_a_step_must_fail_without_the_crashes(self):
-        self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES))
+        self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES, code=3))
         self.assertIn("reproduces the recording.", self.verdict_of(CRASHES + 'call("poll", client="mail", count=1)'))
 
     def test_the_step_of_an_unrelated_fault_asserts_nothing(self):
@@ -36,7 +36,7 @@ try:
 except web.HTTPError:
     pass
 """
-        self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES + refusal))
+        self.assertIn("only in part: no step fails without its faults", self.verdict_of(CRASHES + refusal, code=3))
         self.assertIn("reproduces the recording.",
                       self.verdict_of(CRASHES + 'call("poll", client="mail", count=1)' + refusal))
 
@@ -84,7 +84,7 @@ for _ in range(2):
     for one in json.load(web.urlopen(os.environ["WAVETANK_CONTROL"] + "/v1/connections"))["connections"]:
         call("reset_connection", connection=one["connection"])
     call("poll", client="mail", count=1)
-call("acknowledge", client="mail")"""))
+call("acknowledge", client="mail")""", code=3))
 
 
 if __name__ == "__main__":

@@ -274,7 +274,7 @@ class Data(Scratch):
         flags = ("--data", file, "--topic", "t", "--topic", "bulk", "--keep-bytes", 1_000_000)
         with serve(*flags) as cluster:
             sizes = [0]
-            while sum(later < earlier for earlier, later in zip(sizes, sizes[1:])) < 2:
+            while sum(later < earlier for earlier, later in zip(sizes, sizes[1:], strict=False)) < 2:
                 cluster.call("/v1/topics/bulk/records", {"records": [{"value": "x" * 200_000}]})
                 cluster.write(str(len(sizes)))
                 sizes.append(file.stat().st_size)

@@ -2,12 +2,12 @@
 import contextlib
 import os
 import re
-import select
 import signal
 import subprocess
 import sys
 import tempfile
 import textwrap
+import time
 import unittest
 from pathlib import Path
 
@@ -51,6 +51,11 @@ class Inside(unittest.TestCase):
         return done
 
     def inside(self, command, *options, **expected):
+        """Most commands here only probe the simulated machine, and have neither a runner nor a client."""
+        allowed = [] if "--faults" in options else ["--allow=no-test"]
+        return self.judged(command, *allowed, *options, **expected)
+
+    def judged(self, command, *options, **expected):
         return self.outside(PROGRAM, "test", DATE, *options, "--", *command, **expected)
 
     def leftovers(self):
@@ -72,9 +77,12 @@ class Inside(unittest.TestCase):
         """A daemon still writes to its home after `--stop` has returned."""
         self.outside("gradle", "--stop")
         for log in self.folder.glob("home/daemon/*/daemon-*.out.log"):
-            pid = int(re.search("[0-9]+", log.name)[0])
-            with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(pid)) as daemon:
-                select.select([daemon], [], [], 60)
+            status = Path("/proc", re.search("[0-9]+", log.name)[0], "status")
+            with contextlib.suppress(OSError):
+                for _ in range(600):
+                    if "(zombie)" in status.read_text():
+                        break
+                    time.sleep(0.1)
 
     def repeat(self, output, code):
         [line] = [line for line in output.splitlines() if line.startswith("Repeat: ")]

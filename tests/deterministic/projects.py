@@ -71,14 +71,14 @@ public class NapTest {
 }""", "pom.xml": """
 <project>
   <modelVersion>4.0.0</modelVersion><groupId>nap</groupId><artifactId>nap</artifactId><version>1</version>
-  <properties><maven.compiler.release>17</maven.compiler.release><surefire>3.2.5</surefire></properties>
+  <properties><maven.compiler.release>25</maven.compiler.release><surefire>3.2.5</surefire></properties>
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.10.2</version>
     </dependency>
     <dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.13.2</version></dependency>
   </dependencies>
   <build><plugins>
-    <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.13.0</version></plugin>
+    <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
     <plugin><artifactId>maven-surefire-plugin</artifactId><version>${surefire}</version></plugin>
   </plugins></build>
 </project>""", "settings.gradle": "rootProject.name = 'nap'", "gradle.properties": """

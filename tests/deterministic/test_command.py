@@ -33,7 +33,7 @@ class Command(Inside):
 
     def test_default_date_is_within_the_next_day(self):
         began = time.time()
-        date = int(self.outside(PROGRAM, "test", "--", "date", "+%s").stdout)
+        date = int(self.outside(PROGRAM, "test", "--allow=no-test", "--", "date", "+%s").stdout)
         self.assertTrue(began <= date <= time.time() + 86400, date)
 
     def test_repeat_line_stands_alone(self):
@@ -70,7 +70,7 @@ class Command(Inside):
                                   (["--", PROGRAM, "explore", "--service", "true"], 2, "A search cannot run below"),
                                   (["--", "sh", "-c", "mkfifo pipe; cat pipe"], 125, "without 'wavetank test'"),
                                   (["--", PROGRAM, "test", "--seed", "2", "--", "true"], 0, "has no effect")):
-            self.assertIn(text, self.outside(PROGRAM, "test", *words, code=code).stderr)
+            self.assertIn(text, self.outside(PROGRAM, "test", "--allow=no-test", *words, code=code).stderr)
 
     def test_endless_wait_is_diagnosed_but_a_long_one_is_not(self):
         said = self.inside(python("import threading; threading.Event().wait()"), code=124).stderr
@@ -207,7 +207,7 @@ class Tools(Inside):
         maven = Path(self.folder / "mvnw")
         maven.write_text("#!/bin/sh\n")
         maven.chmod(0o755)
-        self.assertIn("No test has run in the simulation", self.inside(["./mvnw", "test"], code=125).stderr)
+        self.assertIn("No test has run in the simulation", self.judged(["./mvnw", "test"], code=125).stderr)
 
     def test_gdb_stops_at_a_breakpoint_and_at_the_failure(self):
         (self.folder / "fail.c").write_text("#include <stdlib.h>\nvoid check(int sum) { abort(); }\n"

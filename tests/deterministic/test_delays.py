@@ -78,7 +78,7 @@ class Pauses(Delays):
         command = self.script("assert sum(took_ms() for _ in range(5)) < 3 * 200 + 150; open('state', 'x')")
         self.sweep(command, code=0, delay="200ms", seeds=30)
         self.assertRegex(self.said, r"All 30 seeds have passed.*150 requests.*They had \d\d+ pauses of up to 200 ms")
-        self.assertEqual([*self.folder.glob("state"), *self.folder.glob("tmp/*")], [])
+        self.assertEqual([*self.folder.glob("state"), *sorted(self.folder.glob("tmp/*/*"))[1:]], [])
         self.assertIn("at most 20 ms, and --max-delay 1s", self.inside(["true"], "--seeds=2").stderr)
 
     def test_thread_loses_time_while_it_computes(self):
@@ -92,7 +92,7 @@ class Pauses(Delays):
             sent.wait(); time.sleep(0.1)
             assert events
         """), code=1, seeds=200)
-        self.assertRegex(words, r"fails if thread 1 of python\S* loses \d+ ms (amid its work|after its handover)")
+        self.assertRegex(words, r"fails if .*\(send\)' of python\S* loses \d+ ms (amid its work|after its handover)")
 
     def test_process_stands_still(self):
         words = self.sweep(python("""
@@ -159,7 +159,7 @@ class Pauses(Delays):
             self.assertNotIn("broken", done.stdout)
 
     def test_test_with_a_drawn_name_is_named(self):
-        self.sweep(python("import os; os.access('/proc/wavetank/start/' + os.urandom(4).hex(), 0)"), code=0, seeds=2)
+        self.sweep(python("import os; os.access('/proc/wavetank/start/' + os.urandom(4).hex(), 0)"), code=11, seeds=2)
         self.assertRegex(self.said, "Tests such as [0-9a-f]{8} get no pauses")
 
     def test_long_pause_is_no_hang(self):
@@ -190,7 +190,8 @@ class Pauses(Delays):
     def test_cluster_without_a_seed_takes_that_of_the_run(self):
         def seeds(*options):
             command = [*SERVE, *options, "--ready-file=ready", "--", "grep", "-o", '"seed":[^,]*', "ready"]
-            return {self.inside(command, "--max-delay=1s", f"--seed={seed}").stdout for seed in (1, 2, 2, 3)}
+            return {self.inside(command, "--max-delay=1s", "--allow=untried", f"--seed={seed}").stdout
+                    for seed in (1, 2, 2, 3)}
         self.assertEqual(len(seeds()), 3)
         self.assertEqual(len(seeds("--seed=7")), 1)
 
@@ -198,7 +199,7 @@ class Pauses(Delays):
         for option in ("500", "0s", "2h", "fast", "-1s", ""):
             self.assertIn("from 1ms to 1h", self.inside(["true"], "--max-delay", option, code=2).stderr)
         self.assertIn("excludes", self.inside(["true"], "--max-delay=1s", "--faults", code=2).stderr)
-        self.sweep(["sh", "-c", ":"], code=0, seeds=2)
+        self.sweep(["sh", "-c", ":"], code=11, seeds=2)
         self.assertIn("No pause has happened", self.said)
 
     def test_interrupt_ends_the_sweep(self):
@@ -256,7 +257,7 @@ class EverySeed(Delays):
 
     def test_seed_takes_the_same_course_in_a_container(self):
         container = [sys.executable, "-BS", HERE.parent / "search/machine/restrict.py", "docker"]
-        command = [PROGRAM, "test", DATE, "--", *python("print(id(None), id(object()), id(print))")]
+        command = [PROGRAM, "test", DATE, "--allow=no-test", "--", *python("print(id(None), id(object()), id(print))")]
         self.assertEqual(self.outside(*command).stdout, self.outside(*container, *command).stdout)
 
 

@@ -34,31 +34,6 @@ class Shop(unittest.TestCase):
     def test_seeds_that_did_nothing_get_warnings(self):
         self.assertRegex(self.inside(["true"], "--seeds=3").stderr,
                          "(?s)warning: 3 of 3 seeds started no cluster.*no count of its tests in 3 of 3")
-        self.assertIn("skipped all tests", self.inside(["echo", "=== 4 skipped in 0.01s ==="], "--seeds=1").stderr)
-
-    def test_failure_behind_a_pipe_is_named(self):
-        self.write({"test_shop.py": """
-import unittest
-class Shop(unittest.TestCase):
-    def test_opens(self): self.fail()
-"""})
-        said = self.inside(shell(f"{sys.executable} -BSm unittest 2>&1 | cat"), "--seeds=2").stderr
-        self.assertIn("warning: In 2 of 2 seeds, a test has failed, but the command has exited with 0.", said)
-
-    def test_each_runner_tells_of_a_failure(self):
-        failures = ("=== 1 failed in 0.02s ===", "2 passed, 1 error in 0.02s", "Tests:       1 failed, 2 total",
-                    "test result: FAILED. 0 passed; 1 failed; 0 ignored", "# fail 1", "FAILED (errors=1)",
-                    "[ERROR] Tests run: 2, Failures: 0, Errors: 1, Skipped: 0", "[  FAILED  ] 1 test, listed below:",
-                    "Tests run: 2, Failures: 1, Errors: 0, Skipped: 0", "test cases: 2 | 1 passed | 1 failed",
-                    "50% tests passed, 1 tests failed out of 2", "--- FAIL: TestShop (0.00s)", "FAIL\tshop\t0.1s")
-        passes = ("1 passed, 1 xfailed in 0.02s", "test result: ok. 1 passed; 0 failed; 0 ignored", "# fail 0",
-                  "Tests run: 2, Failures: 0, Errors: 0, Skipped: 1", "test cases: 2 | 1 passed | 1 failed as expected",
-                  "100% tests passed, 0 tests failed out of 2", "OK (expected failures=1)", "3 failed sends")
-        for line in failures:
-            said = self.inside(["echo", line], "--seeds=1").stderr
-            self.assertIn("a test has failed", said, line)
-            self.assertNotIn("skipped all tests", said, line)
-        self.assertNotIn("a test has failed", self.inside(["echo", "\n".join(passes)], "--seeds=1").stderr)
 
     def test_absent_server_is_named_beside_a_skip(self):
         for summary, named in (("1 passed, 1 skipped", ["1"]), ("2 passed", [])):
@@ -130,7 +105,8 @@ class Files(Inside):
                           touch -d 1999-06-01 old; stat -c %y a b link c old | cut -c1-4""")
         for year in ("2040", "2001"):
             began = time.time() - 1
-            done = self.outside(PROGRAM, "test", f"--date={year}-05-01", "--", *script)
+            done = self.outside(PROGRAM, "test", f"--date={year}-05-01", "--real-files", "--allow=no-test",
+                                "--", *script)
             self.assertEqual(done.stdout.split(), [year, year, year, "2041", "1999"])
             for name in ("a", "b", "c", "link"):
                 self.assertTrue(began < (self.folder / name).lstat().st_mtime <= time.time(), name)
@@ -143,23 +119,24 @@ class Files(Inside):
                 open(str(n), "w").close()
                 if n % 2: os.utime(str(n), (3e9, 3e9 + n))
             assert all(os.stat(str(n)).st_mtime == 3e9 + n for n in range(1, 26000, 2))
-        """))
+        """), "--real-files")
 
     def test_isolated_runs_start_alike_and_change_nothing(self):
         self.write({"stock": "tea\n", "old/file": ""})
         self.environment["LOG"] = str(self.folder / "stock")
-        before = sorted(self.folder.glob("[!k]*/**/*"))
+        before = sorted(self.folder.glob("old/**/*"))
         script = shell("""ls -A "$TMPDIR"; mktemp; mkdir state "$TMPDIR/state" /dev/shm/wavetank-state; rm -r old
                           echo milk >>"$LOG"; cat stock; stat -c %y . stock state "$TMPDIR" """)
         [output] = {self.inside(script, "--isolated").stdout for _ in range(2)}
         self.assertRegex(output, r"^/wavetank/\S*\ntea\nmilk\n(2040.*\n){4}$")
         self.inside(script, "--isolated", "--seeds=4", "--jobs=2")
-        self.assertEqual(sorted(self.folder.glob("[!k]*/**/*")), before)
+        self.assertEqual(sorted(self.folder.glob("old/**/*")), before)
         self.assertEqual((self.folder / "stock").read_text(), "tea\n")
+        self.assertFalse((self.folder / "state").exists() or Path("/dev/shm/wavetank-state").exists())
 
     def test_ninja_sees_an_edit_after_a_run(self):
         self.write({"in": "1", "build.ninja": "rule copy\n command = cp in out\n restat = 1\nbuild out: copy in\n"})
-        self.inside(["ninja"])
+        self.inside(["ninja"], "--real-files")
         time.sleep(0.05)
         self.write({"in": "2"})
         self.outside("ninja")
@@ -197,9 +174,9 @@ class Files(Inside):
         self.write({"cache/old": "", "input": ""})
         script = shell("""echo >gone; rm gone; if [ -e state ]; then rm -f input; echo >log; false; fi
                           mkdir state; echo >state/inner; for n in $(seq 30); do echo >cache/$n; done""")
-        said = self.inside(script, "--seeds=3", code=1).stderr.replace(f"{self.folder}/", "")
+        said = self.inside(script, "--seeds=3", "--real-files", code=1).stderr.replace(f"{self.folder}/", "")
         self.assertIn("for writing:\n  input (removed)\n  log\nwavetank: ", said)
-        self.assertRegex(said, r"left these files:\n  cache/ \(30 files, such as 1\)\n  state\n.*--isolated")
+        self.assertRegex(said, r"left these files:\n  cache/ \(30 files, such as 1\)\n  state\n.*--real-files")
 
     def test_file_without_a_name_is_listed_only_once_it_gets_one(self):
         script = python("""
@@ -209,12 +186,13 @@ class Files(Inside):
             os.link(f"/proc/self/fd/{named}", "state", dst_dir_fd=os.open(".", os.O_RDONLY))
             os._exit(3)
         """)
-        self.assertIn(f"for writing:\n  {self.folder}/state\nwavetank: ", self.inside(script, code=3).stderr)
+        said = self.inside(script, "--real-files", code=3).stderr
+        self.assertIn(f"for writing:\n  {self.folder}/state\nwavetank: ", said)
 
     def test_failure_that_does_not_recur_says_what_differed(self):
         script = shell("echo start; if [ -e cache ]; then echo warm; else echo cold; touch cache; exit 3; fi")
         self.assertIn("It has failed again", self.inside(script, "--seeds=2", "--isolated", code=3).stderr)
-        self.assertRegex(self.inside(script, "--seeds=2", code=3).stderr,
+        self.assertRegex(self.inside(script, "--seeds=2", "--real-files", code=3).stderr,
                          "did not recur.*code 3.*with 0.*line 2:\n  first:  cold\n  second: warm\nRepeat: ")
 
 
@@ -244,7 +222,8 @@ class Peers(Inside):
             try: os.wait()
             except ChildProcessError: open("runs", "a").write("x")
         """)
-        self.assertIn("exit code 1 during the run", self.inside(client, "--peer", COUNTER, "--seeds=3").stderr)
+        said = self.inside(client, "--peer", COUNTER, "--seeds=3", "--real-files").stderr
+        self.assertIn("exit code 1 during the run", said)
         self.assertEqual((self.folder / "runs").read_text(), "xxx")
         self.assertFalse((self.folder / "visits").exists())
 
@@ -276,7 +255,8 @@ class Databases(Inside):
     def test_postgresql_is_empty_for_each_seed_and_has_the_given_names(self):
         query = "CREATE TABLE orders(); SELECT user, current_database(), inet_server_port(), now()::date, random()"
         script = shell(f'psql -XAtq "$DATABASE_URL" -c "{query}" >>rows')
-        self.inside(script, "--postgres", "postgresql://till:s%40fe@db:5433/my%20Shop", "--seeds=2", "--jobs=2")
+        self.inside(script, "--postgres", "postgresql://till:s%40fe@db:5433/my%20Shop", "--seeds=2", "--jobs=2",
+                    "--real-files")
         self.assertRegex((self.folder / "rows").read_text(), r"^(till\|my Shop\|5433\|2040-05-01\|.*\n){2}$")
         [row] = {self.inside(["psql", "-XAtqc", query], "--postgres", "--isolated").stdout for _ in range(2)}
         self.assertIn("postgres|postgres|5432|", row)

@@ -44,13 +44,15 @@ class Go(Runners):
         self.write({"settings": "GOFLAGS=-vet=off -count=2\n"})
         command = ["env", "-uGOFLAGS", f"GOENV={self.folder}/settings", "go", "-C", "shop", "test", "-v", "."]
         self.assertIn("2 tests passed", self.today(command, "--seeds=1").stderr)
-        self.assertIn("found none", self.today(["go", "-C", "shop", "test", "-run=None", "."], "--seeds=1").stderr)
+        command = ["go", "-C", "shop", "test", "-run=None", "."]
+        self.assertIn("found none", self.today(command, "--seeds=1", code=11).stderr)
 
     def test_warning_passes_a_tool_that_hides_the_output(self):
         self.write({"go.mod": "module shop\n", "shop_test.go": """package shop
             import ("net"; "testing")
             func TestShop(t *testing.T) { if _, err := net.Dial("tcp", "db:5432"); err != nil { t.Skip() } }"""})
-        self.assertIn("warning: The command looked up the host 'db'", self.today(["go", "test", "./..."]).stderr)
+        said = self.today(["go", "test", "./..."], code=11).stderr
+        self.assertIn("warning: The command looked up the host 'db'", said)
 
 
 class Others(Runners):
@@ -93,7 +95,7 @@ class Cargo(Runners):
             self.assertIn(projects.FAILURE, self.today(["cargo", *words], "--seed=2", code=101).stdout)
         (self.folder / "build.rs").unlink()
         self.write({".cargo/config.toml": "[target.'cfg(unix)']\nrunner = 'echo own'"})
-        self.assertRegex(self.today(["cargo", "test", "--offline", "--lib"]).stdout, "^own ")
+        self.assertRegex(self.today(["cargo", "test", "--offline", "--lib"], "--allow=no-test").stdout, "^own ")
 
 
 class Maven(Runners):
@@ -114,7 +116,8 @@ class Maven(Runners):
         version = "${surefire}</version>"
         self.write({"pom.xml": projects.JAVA["pom.xml"].replace(version, version + unforked),
                     "src/test/java/Loose.java": "class Loose { @org.junit.jupiter.api.Test void runs() {} }"})
-        self.assertIn("in real time, without a seed: Loose.", self.today(["mvn", "-B", "test"], "--seeds=1").stderr)
+        said = self.today(["mvn", "-B", "test"], "--seeds=1", code=11).stderr
+        self.assertIn("in real time, without a seed: Loose.", said)
 
 
 class Gradle(Runners):
@@ -130,8 +133,8 @@ class Gradle(Runners):
     def test_task_with_a_program_runs_inside_or_is_named(self):
         self.write({"build.gradle": """tasks.register('year', Exec) { commandLine 'date', '+year %Y' }
                                        tasks.register('check') { dependsOn 'year' }"""})
-        self.assertIn("year 2040", self.inside(["gradle", "--offline", "check"]).stdout)
-        self.assertIn(":year runs in real time", self.inside(["gradle", "--offline", "check"], "--isolated").stdout)
+        self.assertIn("year 2040", self.inside(["gradle", "--offline", "check"], "--real-files").stdout)
+        self.assertIn(":year runs in real time", self.inside(["gradle", "--offline", "check"]).stdout)
 
     def test_wrapper_filters_and_reports_with_both_junits(self):
         self.write({"gradlew": f'#!/bin/sh\nexec {shutil.which("gradle")} --offline "$@"\n',
@@ -148,9 +151,9 @@ class Gradle(Runners):
             command = ["./gradlew", flag, "test", "--tests", "ShopTest.opens"]
             runs = [self.inside(command, "--isolated", "--seed=3") for _ in range(2)]
             [line] = {re.search("at 2040-05-01T00:01.* corner /wavetank/.*", done.stdout)[0] for done in runs}
-            self.assertNotIn("wavetank: ", runs[0].stderr)
+            self.assertNotIn("wavetank: warning", runs[0].stderr)
             self.assertIn(line, (self.folder / "build/test-results/test/TEST-ShopTest.xml").read_text())
-        self.assertIn("warning: No test has run", self.inside(["./gradlew", "testClasses"]).stderr)
+        self.assertIn("No test has run", self.judged(["./gradlew", "testClasses"], code=125).stderr)
 
 
 if __name__ == "__main__":

@@ -107,9 +107,9 @@ class Table(Inside):
             self.assertIn("More of its subtests skip", self.said)
 
     def test_rerun_is_named(self):
-        said = self.inside([*SERVE, *self.rerun()], "--seeds=1", "--isolated").stderr
-        self.assertRegex(said, r"warning: .*wobbly.* has failed under seed 1")
-        explained = self.inside([*SERVE, *self.rerun()], "--seeds=1", "--max-delay=1s").stdout
+        said = self.inside([*SERVE, *self.rerun()], "--seeds=1", code=1).stderr
+        self.assertRegex(said, r"A test has failed, but the command has exited with 0.*wobbly")
+        explained = self.inside([*SERVE, *self.rerun()], "--seeds=1", "--max-delay=1s", code=1).stdout
         self.assertRegex(" ".join(explained.split()), "wobbly fails without any pause")
 
     def test_no_test_is_no_pass(self):

@@ -22,7 +22,7 @@ WITHOUT_ENTRY = re.compile(r".*::operator=|api::.*::for_each_field|WAVETANK_(API
 def declarations(prefix, headers):
     """Yields the declarations at the top of these headers whose names contain the prefix."""
     dump = ["-fsyntax-only", "-Xclang", "-ast-dump=json", "-Xclang", f"-ast-dump-filter={prefix}"]
-    text = subprocess.run(["clang++-19", "-std=c++20", f"-I{ROOT}/include", *dump, "-xc++", "-"],
+    text = subprocess.run(["clang++-22", "-std=c++23", f"-I{ROOT}/include", *dump, "-xc++", "-"],
                           stdout=subprocess.PIPE, text=True,
                           input="".join(f'#include "{header}"\n' for header in headers), check=True).stdout
     yield from map(json.loads, re.findall(r"(?ms)^\{$.*?^\}$", text))

@@ -94,6 +94,8 @@ class Gaps(unittest.TestCase):
             lines = [{"event": "topic", "topic": "orders", "compacted": True}, {"event": "sent", **record},
                      {"event": "client", "client": "shop", "reads_all": True}, {"event": "read", **record}]
             self.assertEqual(json.loads(on_file(lines, "judge", "--json").stdout)["not_judged"], expected)
+            self.assertEqual(on_file(lines, "judge").returncode, 11 if expected else 0)
+            self.assertEqual(on_file(lines, "judge", "--allow", "unchecked-loss").returncode, 0)
 
 
 def producer(name, version, transactional_id="shop"):

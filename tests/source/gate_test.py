@@ -136,7 +136,7 @@ class Batches(Scratch):
                       for unit in self.root.rglob("unity_*.cxx") if unit.name in rules)
 
     def test_an_edited_source_stays_apart_until_its_batch_changes_anyway(self):
-        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 3.25)\nproject(wavetank CXX)\n"
+        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 4.4)\nproject(wavetank CXX)\n"
                    f'include("{ROOT}/cmake/WavetankTargets.cmake")\nfile(GLOB sources *.cc)\n'
                    "add_library(some ${sources})\nwt_unity_build(some)\n")
         self.write("cmake/batches.txt", "e.cc\nf.cc sanitized\n")

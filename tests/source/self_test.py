@@ -49,7 +49,7 @@ ROWS = [
     # what macOS and Windows lack
     ("harness/embed/http/a.cc", "layers", 1, '#include "harness/search/b.h"\n', '#include "harness/host/session/b.h"\n'),
     ("harness/campaign/a.cc", "systems", 1, '#include "harness/process/supervisor/b.h"\n', '#include "harness/process/services/b.h"\n'),
-    ("harness/embed/api/a.cc", "systems", 1, '#include "harness/frozen/skip/b.h"\n', '#include "harness/host/session/agent.h"\n'),
+    ("harness/embed/api/a.cc", "systems", 1, '#include "harness/process/supervisor/b.h"\n', '#include "harness/host/session/agent.h"\n'),
     ("harness/cli/a.cc", "systems", 1, '#include "harness/cli/launch/b.h"\n', '#include "harness/host/system/child.h"\n'),
     ("harness/cli/a.cc", "systems", 1, '#include "harness/host/system/posix/b.h"\n', "#include <csignal>\n"),
     ("harness/host/system/a.cc", "systems", 1, '#include "harness/host/system/linux/b.h"\n', "#include <unistd.h>\n"),

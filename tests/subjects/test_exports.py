@@ -59,7 +59,9 @@ class Exports(ProgramTest):
         record = {**redpanda(CLEAN[0]), "value": {"payload": {"id": 1}, "encoding": "avro", "schemaId": 1}}
         self.assertIn("bytes are lost", self.refusal([record]))
         record["value"]["rawPayload"] = "AAAAAAH/"
-        self.assertEqual("AAAAAAH/", self.loaded([record])[0]["value_base64"])
+        self.save([record])
+        self.serve("--load", "t=file")  # Strict mode would want the record's schema.
+        self.assertEqual("AAAAAAH/", self.command("read_records", topic="t")["records"][0]["value_base64"])
         self.assertIn("bytes are lost", self.refusal({**kafka_ui_api(CLEAN[0]), "valueSerde": "SchemaRegistry"}))
         self.assertIn("this value is none", self.refusal([record, {"id": 1}]))
 

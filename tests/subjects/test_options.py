@@ -16,9 +16,9 @@ class Options(ProgramTest):
         return self.wavetank("run", "s.textproto", code=code)
 
     def test_an_http_error_that_no_step_expects_is_reported(self):
-        for command, code in {"pulsar_admin_request": 1, "registry_request": 0}.items():
+        for command in ("pulsar_admin_request", "registry_request"):
             request = command + ' { path: "/admin/v2/nope" }'
-            self.assertIn("expect { status: 404 }", self.play(f"step {{ {request} }}", code=code))
+            self.assertIn("expect { status: 404 }", self.play(f"step {{ {request} }}", code=1))
             for excuse in ("may_fail: true", "expect { status: 404 }"):
                 self.assertNotIn("has failed", self.play(f"step {{ {request} {excuse} }}"))
 

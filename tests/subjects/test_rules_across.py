@@ -39,7 +39,7 @@ class RuleTest(ClientTest):
 
 class PulsarRules(RuleTest):
     def test_a_kafka_client_that_passes_a_policy_is_warned(self):
-        self.serve("--strict")
+        self.serve()
         schema = "schemas/public/schemaValidationEnforced/t/schema"
         for rule, value, act in (
                 ("encryptionRequired", True, self.write),
@@ -168,7 +168,7 @@ class PulsarRules(RuleTest):
 
 class KafkaRules(RuleTest):
     def test_a_pulsar_message_that_passes_a_topic_config_is_warned(self):
-        self.serve("--strict")
+        self.serve()
         for rule, value, fitting, other in (
                 ("max.message.bytes", "500", {}, {"content": b"x" * 600}),
                 ("cleanup.policy", "compact", {"partition_key": "ann"}, {}),
@@ -215,7 +215,7 @@ class OwnDifferences(RuleTest):
         self.assertIn("difference.subscription_name", self.warnings())
 
     def test_ursa_warns_of_what_that_engine_lacks(self):
-        self.serve("--ursa", "--strict", "--interop", "kop", "--topic", "t")
+        self.serve("--ursa", "--interop", "kop", "--topic", "t")
         self.write("t", config={"enable.idempotence": True})
         with self.consumer() as consumer:
             consumer.commit(offsets=[kafka.TopicPartition("t", 0, 1)], asynchronous=False)
@@ -225,7 +225,7 @@ class OwnDifferences(RuleTest):
         self.assertEqual({"difference.ursa.transaction", "difference.ursa.compaction"}, set(self.warnings()))
 
     def test_a_refusal_that_pulsar_lacks_is_a_501_with_a_warning(self):
-        self.serve("--strict", "--topic", "t:2")
+        self.serve("--topic", "t:2")
         self.create("single", "pulsar")
         self.send_batch("single", ["tea"], shop := self.transaction())
         for count, (method, path, body) in enumerate((

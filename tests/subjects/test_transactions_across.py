@@ -17,7 +17,7 @@ TIMEOUT_MS = 1_000_000
 
 class TransactionTest(ClientTest):
     def start(self, interop, brokers=1):
-        self.serve("--strict", *(["--interop", interop] if interop else []), brokers=brokers)
+        self.serve(*(["--strict", "--interop", interop] if interop else []), brokers=brokers)
 
     def lso(self, topic):
         return self.control(f"topics/{topic}/partitions/0")["lso"]

@@ -9,7 +9,7 @@ from clients import CannotBeHad, Python  # noqa: E402
 from double import skip  # noqa: E402
 
 try:
-    python = Python(str(HERE), "confluent-kafka==2.16.1", "pulsar-client==3.13.0").prepare("subjects")[0]
+    python = Python(str(HERE), "confluent-kafka==2.16.2", "pulsar-client==3.13.0").prepare("subjects")[0]
 except CannotBeHad as reason:
     skip(reason)
 os.execve(python, [python, "-B", "-m", "unittest", *sys.argv[1:]], {**os.environ, "PYTHONPATH": str(HERE)})

@@ -125,7 +125,7 @@ class Program(InFolder):
 
 class Clients(InFolder):
     def test_both_protocols_survive_a_failover(self):
-        client = Python(str(ROOT / "tests/wine"), "confluent-kafka==2.16.1", "pulsar-client==3.13.0").prepare("wine")
+        client = Python(str(ROOT / "tests/wine"), "confluent-kafka==2.16.2", "pulsar-client==3.13.0").prepare("wine")
         for protocol in ("PLAINTEXT", "SSL"):
             with self.subTest(protocol):
                 with self.serving("--topic", "orders", "--record", "run.wtj", "--security-protocol", protocol) as ready:

@@ -108,6 +108,6 @@ def render_points(points: Schema) -> str:
     lines += ["", "These names stand for a point with a filter on the API that they name:", "",
               "| Name | Point |", "|---|---|",
               *(f"| `{alias}` | `{point}` |" for alias, point in points["aliases"].items()), "",
-              "A rule at `metadata.session` is accepted with a warning and never acts, because the metadata store has "
+              "A rule at `metadata.session` is refused, because the metadata store has "
               "no sessions."]
     return "\n".join(lines) + "\n"

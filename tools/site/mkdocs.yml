@@ -109,6 +109,7 @@ nav:
           - Fixtures: reference/fixtures.md
           - Configuration: reference/configuration.md
           - Fault rules: reference/rules.md
+          - Outcomes and exit codes: reference/outcomes.md
           - wavetank test: reference/test-command.md
           - wavetank test --max-delay: reference/test-delays.md
           - wavetank test --faults: reference/test-faults.md

@@ -221,8 +221,7 @@ void PeerGroup::prepare(Preparation& result) {
   const std::string& folder = supervisor().folder();
   if (postgres_) {
     prepare_with("initdb", postgres_->initialisation());
-    guard("PostgreSQL",
-          [&] { process::Postgres::write_settings(folder, process::Postgres::kConnectionsOfSearch); });
+    guard("PostgreSQL", [&] { process::Postgres::write_settings(folder); });
   }
   const Command creation = postgres_ ? postgres_->creation() : Command();
   if (!creation.empty() || !options_.prepare.empty()) start_servers();

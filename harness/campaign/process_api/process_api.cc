@@ -128,7 +128,7 @@ class SettlingProcesses {
     const bool awaits_poll =
         run_.has_faults() && !run_.has_released_input() && supervisor_.exchanges().has_polls();
     bool may_act = has_waited_for_cluster_ || supervisor_.may_still_act() || awaits_poll;
-    for (const std::string& id : run_.cluster().groups()) {
+    for (const std::string& id : run_.served_groups()) {
       if (!living.groups.contains(id)) continue;
       const Group group = run_.cluster().group(id);
       if (group.state.ends_with("Rebalance")) return absl::StrCat("The group '", id, "' is rebalancing.");

@@ -101,7 +101,7 @@ void SupervisedProcesses::expire_departed() {
     if (!is_gone || instance.abandons_connections ||
         instance.service->succession.is_latest(instance.number) || !departed_.insert(pid_of(instance)).second)
       continue;
-    for (const std::string& group : run_.cluster().groups()) {
+    for (const std::string& group : run_.served_groups()) {
       for (const auto& member : run_.cluster().group(group).members) {
         if (instance.facts.member_ids.contains(member.member_id))
           tell({{"do", "expire_member"}, {"group", group}, {"member", member.member_id}});

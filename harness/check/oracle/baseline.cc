@@ -388,7 +388,14 @@ StatusOr<std::vector<std::string>> unmatched_promises(const Baseline& baseline) 
     }
     if (has_topic && (promise.exactly_once || promise.clean_handover) && !has_output) unmatched = "no output";
     if (promise.exactly_once && baseline.promises.allows(VerdictKind::duplicate, promise.topic))
-      warnings.push_back(printable(promise.text()) + " has no effect, because duplicates are allowed there.");
+      return make_status(
+          StatusCode::kInvalidArgument,
+          printable(promise.text()) + " would not be checked, because duplicates are allowed there.");
+    // Any other promise only excuses, so the search is stricter without it.
+    if (!unmatched.empty() && (promise.exactly_once || promise.clean_handover) && !has_output)
+      return make_status(StatusCode::kNotFound, printable(promise.text()) +
+                                                    " would not be checked, because it matches " + unmatched +
+                                                    " of the runs without faults.");
     if (!unmatched.empty() && promise.option.empty())
       warnings.push_back(
           printable(promise.text()) + " matches " + unmatched + " of the runs without faults." +

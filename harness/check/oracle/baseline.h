@@ -112,8 +112,8 @@ void learn_output(const std::string& topic, Baseline& baseline);
 // faults needs this before any other function sees it.
 void generalize_topics(const Baseline& baseline, History& history);
 
-// Returns a warning for each promise that matches nothing. It returns NotFound if --allow or --exactly-once
-// names an unknown topic.
+// Returns a warning for each promise that matches nothing. It returns an error if that promise demands
+// something, or if --allow names an unknown topic.
 StatusOr<std::vector<std::string>> unmatched_promises(const Baseline& baseline);
 
 }  // namespace wt::harness::oracle

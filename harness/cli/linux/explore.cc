@@ -212,7 +212,7 @@ int search_services(const ExploreArguments& arguments, const search::Scratch& sc
   }
   const std::shared_ptr<search::VirtualBaseline> baseline = std::get<0>(std::move(measured));
   if (!arguments.ready.empty() && !baseline->test && baseline->late_topics.empty())
-    baseline->state.summary.warnings.emplace_back("--ready has no effect without --test or --late-input.");
+    return stop_exploring(kExitUsage, "--ready needs --test or --late-input.");
   search::plan_held_input(player, settings, *baseline);
   search::plan_outage_stage(player, settings, *baseline, baseline->state);
   search::VirtualRunner runner(player, settings, baseline);

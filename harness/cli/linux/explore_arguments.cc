@@ -394,9 +394,7 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
     out.settings.repeats = 0;
   }
   if (out.settings.out.empty()) out.settings.out = ".";
-  const auto is_blank = [](const std::string& command) {
-    return absl::StripAsciiWhitespace(command).empty();
-  };
+  const auto is_blank = [](const std::string& text) { return absl::StripAsciiWhitespace(text).empty(); };
   std::vector<std::string>& services = out.services;
   if (std::ranges::any_of(services, is_blank)) return wrong_usage("--service needs a command.");
   if (std::ranges::any_of(out.peers, is_blank)) return wrong_usage("--peer needs a command.");

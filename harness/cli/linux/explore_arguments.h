@@ -42,12 +42,6 @@ struct ExploreArguments {
   std::string message;
 };
 
-inline constexpr int kExitFailsWithoutFaults = 4;
-inline constexpr int kExitNeverEnds = 9;
-inline constexpr int kExitNoService = 10;
-inline constexpr int kExitInconclusive = 11;
-inline constexpr int kExitInterrupted = 130;
-
 // It holds further options, for a search that a script or a build tool starts.
 inline constexpr const char* kExploreOptionsVariable = "WAVETANK_EXPLORE_OPTIONS";
 

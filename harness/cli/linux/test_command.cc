@@ -25,6 +25,7 @@
 #include "harness/process/supervisor/problem.h"
 #include "harness/process/supervisor/program.h"
 #include "harness/search/console.h"
+#include "harness/test_command/build_tools.h"
 #include "harness/test_command/delays/delay_sweep.h"
 #include "harness/test_command/repeat_line.h"
 #include "harness/test_command/search/fault_search.h"
@@ -49,12 +50,13 @@ constexpr const char* kTestExamples = R"(Examples:
   wavetank test --postgres postgresql://shop@localhost:5433/shop --peer redis-server -- pytest
   wavetank test -- wavetank serve --port 9092 -- pytest
 
-The command keeps its folder, environment, files and exit code, but reaches only its peers and its own servers.
+The command keeps its folder and environment, but reaches only its peers and its own servers. Its changes to
+files stay private, except for the runner's reports and coverage data.
 The clock jumps ahead whenever all threads wait. Go, Cargo, Maven and Gradle compile outside the simulation.
-The exit code is 124 if all threads wait for ever, and 125 if the simulation cannot run the command.
-
+The exit code is the command's, but 1 if that hides a failed test, and 11 if the result is inconclusive, as when
+no test ran. It is 124 if all threads wait for ever, and 125 if the simulation cannot run the command.
 With --faults, it is 1 if a test fails or crashes under a fault, 6 if one hangs, 4 if one fails without faults,
-9 if --time is over before the first fault, and 11 if the result is inconclusive.)";
+and 9 if --time is over before the first fault.)";
 
 struct TestArguments {
   launch::TestRun run;
@@ -93,10 +95,13 @@ CLI::Option* add_whole_number(CLI::App& app, const char* name, Number& out, std:
 }
 
 void add_surroundings_options(CLI::App& app, launch::TestRun& run) {
+  CLI::Option* const isolated = app.add_flag_callback(
+      "--isolated", [&run] { run.files = launch::FileMode::isolated; },
+      "Keep the runner's reports private too");
   app.add_flag_callback(
-      "--isolated", [&run] { run.is_isolated = true; },
-      "Give each run an empty temporary folder, and keep all its writes private. The files of a "
-      "failing run are kept");
+         "--real-files", [&run] { run.files = launch::FileMode::real; },
+         "Let the command change real files and use your temporary folder. One run can then change the next")
+      ->excludes(isolated, "--max-delay");
   app.add_option(
          "--postgres",
          [&run](const CLI::results_t& texts) {
@@ -131,7 +136,7 @@ void add_test_fault_options(CLI::App& app, TestArguments& out) {
   CLI::Option* const faults = app.add_flag("--faults", out.has_faults,
                                            "Run each test alone and isolated under each fault of its "
                                            "requests, and then under drawn lists of faults")
-                                  ->excludes("--seeds", "--max-delay");
+                                  ->excludes("--seeds", "--max-delay", "--real-files");
   for (CLI::Option* const option :
        {app.add_option("--only", out.search.only,
                        "Try only the fault or the test of this name. It can be repeated")
@@ -164,13 +169,9 @@ void add_test_options(CLI::App& app, TestArguments& out) {
       app, "--seeds", out.seeds, 1, 1'000'000,
       "Look for a flaky test: try this many seeds from --seed on, and show the first that fails");
   app.add_option_function<std::string>(
-         "--max-delay",
-         [&run](const std::string& text) {
-           run.max_delay_ms = to_ms(*duration_in(text));
-           run.is_isolated = true;
-         },
+         "--max-delay", [&run](const std::string& text) { run.max_delay_ms = to_ms(*duration_in(text)); },
          "Give each test a few pauses of up to this length, such as 1s or 500ms, and say which one a failure "
-         "needs. The runs are isolated, and --seeds goes on after a failed test")
+         "needs. With it, --seeds goes on after a failed test")
       ->option_text("DURATION")
       ->check([](const std::string& text) -> std::string {
         // A bare number would mean seconds, although many write milliseconds.
@@ -181,8 +182,16 @@ void add_test_options(CLI::App& app, TestArguments& out) {
                    : "Write a duration from 1ms to 1h with its unit, such as 500ms or 1s.";
       });
   add_whole_number(app, "--jobs", out.jobs, 1, 256,
-                   "Number of parallel runs: by default 1 for --seeds, and one for each core with --faults. "
-                   "Without --isolated, seeds share the real files");
+                   "Number of parallel runs: by default 1 for --seeds, and one for each core with --faults");
+  app.add_option_function<std::vector<std::string>>(
+         "--allow",
+         [&run](const std::vector<std::string>& names) { run.allowed.insert(names.begin(), names.end()); },
+         "Pass in spite of this: hidden-failure, no-test, hidden-server, real-time or untried. It can be "
+         "repeated")
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember({launch::kAllowHiddenFailure, launch::kAllowNoTest, launch::kAllowHiddenServer,
+                             launch::kAllowRealTime, launch::kAllowUntried}))
+      ->option_text("NAME");
   add_surroundings_options(app, run);
   app.add_option_function<std::string>(
          "--date", [&run](const std::string& text) { run.date_ns = *parse_date(text); },
@@ -222,6 +231,7 @@ int run_fault_search(TestArguments& arguments) {
   settings.jobs = arguments.jobs == 0 ? usable_cores() : arguments.jobs;
   settings.time_ns = arguments.time_s * kSecond_ns;
   settings.repeats = 1;
+  settings.promises.allows_untried = run.allowed.contains(launch::kAllowUntried);
   settings.is_interrupted = [] { return launch::ending_signal() != 0; };
   settings.tell = search::Console(true);
   const launch::RepeatLine repeat(run);
@@ -231,7 +241,7 @@ int run_fault_search(TestArguments& arguments) {
   summary.repeat_tail = repeat.tail;
   summary.shard = settings.shard;
   summary.shards = settings.shards;
-  run.is_isolated = true;
+  run.files = launch::FileMode::isolated;
   settings.debugger = std::exchange(run.debugger, "");
   const std::optional<search::SearchError> error = launch::search_faults(run, settings, summary);
   if (error && !error->message.empty()) {
@@ -258,10 +268,10 @@ int run_in_session(TestArguments& arguments) {
 
 int run_test_arguments(TestArguments& arguments) {
   launch::TestRun& run = arguments.run;
-  int code = launch::kExitNotFound;
+  int code = kExitNoCommand;
   try {
     process::find_program(run.command.front(), ".", process::inherited_variables());
-    code = launch::kExitNotSimulated;
+    code = kExitNotSimulated;
     launch::catch_ending_signals(!run.debugger.empty());
     run.folder = arguments.launched_folder;
     if (!run.folder.empty()) return launch::run_for_session(run);
@@ -303,16 +313,23 @@ int run_test_command(std::vector<std::string> command_line) {
   if (arguments.run.command.empty()) return refuse_test_usage(lacks_command);
   if (arguments.jobs != 0 && arguments.seeds == 0 && !arguments.has_faults)
     return refuse_test_usage("--jobs requires --seeds or --faults");
+  if (arguments.has_faults && arguments.run.allowed.contains(launch::kAllowHiddenFailure))
+    return refuse_test_usage(
+        "Under --faults a test's first failure counts, so hidden-failure cannot be allowed.");
+  // `go test -exec` starts one command for each package, also if its filter matches no test there.
+  if (launch::lasting_command(arguments.run.command) != arguments.run.command &&
+      arguments.launched_folder.empty())
+    arguments.run.allowed.insert(launch::kAllowNoTest);
   if (is_in_test_run() && arguments.has_faults) return refuse_test_usage(kSearchInTestRun);
   if (is_in_test_run()) {
     if (!arguments.folder_of_peers.empty()) {
-      if (!launch::start_peers(arguments.run, arguments.folder_of_peers)) return launch::kExitNotSimulated;
+      if (!launch::start_peers(arguments.run, arguments.folder_of_peers)) return kExitNotSimulated;
     } else if (!command_line.empty()) {
       launch::tell_user("warning: '" + shell_line(secrets::in_command_line(command_line)) +
                         "' has no effect below another 'wavetank test'.");
     }
     launch::tell_user(replace_this_process(arguments.run.command));
-    return launch::kExitNotFound;
+    return kExitNoCommand;
   }
   return run_test_arguments(arguments);
 }

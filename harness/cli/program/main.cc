@@ -40,7 +40,7 @@ static int run(const Arguments& arguments) {
     case Arguments::Command::fuzz:
       if (wt::harness::is_in_test_run()) {
         std::fprintf(stderr, "wavetank: %s\n", wt::harness::kSearchInTestRun);
-        return wt::harness::cli::kExitUsage;
+        return wt::harness::kExitUsage;
       }
       return arguments.fuzz.merged.empty() ? wt::harness::cli::fuzz(arguments.fuzz)
                                            : wt::harness::cli::merge_parts(arguments.fuzz);
@@ -67,5 +67,5 @@ int main(int argc, char** argv) {
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
   // Nobody has seen the results.
   std::fputs("wavetank: standard output could not be written\n", stderr);
-  return std::max(code, wt::harness::cli::kExitDamaged);
+  return std::max(code, wt::harness::kExitDamaged);
 }

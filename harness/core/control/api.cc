@@ -110,8 +110,9 @@ int status_of_code(std::string_view code) {
     int status;
   };
   static constexpr Row kRows[] = {
-      {"invalid_argument", 422}, {"not_found", 404}, {"already_exists", 409}, {"finding", 409},
-      {"timed_out", 503},        {"stopped", 503},   {"interrupted", 409},    {"unavailable", 503},
+      {"invalid_argument", 422}, {"not_found", 404},   {"already_exists", 409},
+      {"finding", 409},          {"timed_out", 503},   {"stopped", 503},
+      {"interrupted", 409},      {"unavailable", 503}, {"incomplete", 409},
   };
   for (const Row& row : kRows) {
     if (row.code == code) return row.status;
@@ -182,6 +183,8 @@ std::optional<HttpResponse> carry_out(const std::shared_ptr<const ControlCall>& 
       return respond(*call, backend.flush_recording());
     case ControlCall::Kind::keep:
       return respond(*call, backend.keep_recording(call->name));
+    case ControlCall::Kind::check_options:
+      return respond(*call, backend.check_options(call->arguments));
     case ControlCall::Kind::overview:
       return respond(*call, backend.overview(call->after));
     case ControlCall::Kind::addresses: {

@@ -63,7 +63,8 @@ struct ControlCall {
     overview,  // with what has happened after the change `after`
     flush,     // the recording
     addresses,
-    keep,  // the recording, under `name`
+    keep,           // the recording, under `name`
+    check_options,  // against `arguments`
   };
   Kind kind = Kind::answered;
   std::vector<std::string> requests;  // JSON calls of sim/cluster/commands.h
@@ -71,6 +72,7 @@ struct ControlCall {
   bool silence_counts = false;
   std::uint64_t after = 0;
   std::string name;
+  std::vector<std::string> arguments;
   RuleWait wait;
   StateWait state;
   int success_status = 200;
@@ -111,6 +113,8 @@ class ControlBackend {
   virtual std::string flush_recording() = 0;
   // Only a host can write files, so by default it refuses.
   virtual std::string keep_recording(const std::string& name);
+  // Takes arguments of `wavetank serve`, and refuses those that the cluster does not have.
+  virtual std::string check_options(const std::vector<std::string>& arguments) = 0;
 };
 
 // plan, carry out, respond. `told` gets the response, exactly once, wherever the backend calls back: a call

@@ -21,6 +21,7 @@ constexpr Counterpart kCounterparts[] = {
     {"change_link", "the command of the action, such as 'block'", "the step of the action, such as 'block'"},
     {"get_live_view", "Cluster::diagnosis(), Cluster::page_url() or the query 'overview'",
      "the query 'overview'"},
+    {"check_options", "Cluster::options()", "'cluster', which sets the options"},
     {"flush_recording", "Cluster::flush_recording()", "'wavetank run --record'"},
     {"keep_recording", "Cluster::keep_recording()", "'wavetank run --record'"},
 };

@@ -198,6 +198,21 @@ ControlCall plan_keep_recording(const json::object& fields) {
   return call;
 }
 
+struct AskedOptions {
+  std::vector<std::string> arguments;
+
+  void describe(Table& table) {
+    table.name("AskedOptions");
+    table.field("arguments", arguments, "Arguments of `wavetank serve`, such as `--brokers` and `1`.");
+  }
+};
+
+ControlCall plan_option_check(const json::object& fields) {
+  ControlCall call = call_of(ControlCall::Kind::check_options);
+  call.arguments = commands::read<AskedOptions>(fields)->arguments;
+  return call;
+}
+
 struct LinkAction {
   std::string action;
   bool both_ways = false;
@@ -290,6 +305,10 @@ SessionCommands make_session_commands() {
                          "is recorded to a file.")
       .route("POST", "/v1/recording/keep")
       .example(R"({"name":"test_orders"})");
+  all.add<Nothing>("check_options", &type_of<AskedOptions>, &plan_option_check,
+                   "Fails unless the cluster has these options. A fixture calls it when it attaches.")
+      .route("POST", "/v1/options/check")
+      .example(R"({"arguments":["--controllers","1"]})");
   return all;
 }
 

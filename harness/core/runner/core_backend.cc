@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/core/control/routes.h"
 #include "harness/core/runner/addresses.h"
+#include "harness/core/runner/asked_options.h"
 #include "harness/core/timeline/cluster_state.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -35,6 +36,7 @@ bool fulfils(const FaultRules::RuleState& state, const RuleWait& wait) {
 std::string rule_response(SessionCore& core, const RuleWait& wait) {
   const std::optional<FaultRules::RuleState> state = core.simulated().cluster().rules().state(wait.rule);
   if (!state) return cluster::error_answer("not_found", absl::StrCat("There is no rule ", wait.rule, "."));
+  core.simulated().cluster().rules().note_read(wait.rule);
   json::object fields;
   fields["hit"] = fulfils(*state, wait);
   fields["hits"] = state->hits;
@@ -134,6 +136,11 @@ void CoreBackend::wait_state(const StateWait& wait, Callback<std::string> done) 
 std::string CoreBackend::addresses() {
   return json::serialize(
       describe_addresses(core_.simulated(), core_.options().cluster, core_.runner().addresses()));
+}
+
+std::string CoreBackend::check_options(const std::vector<std::string>& arguments) {
+  const Status fits = check_asked_options(core_.options(), core_.simulated().cluster(), arguments);
+  return fits.ok() ? cluster::ok_answer(json::object()) : error_answer_of(fits);
 }
 
 std::string CoreBackend::flush_recording() {

@@ -28,6 +28,7 @@ class CoreBackend final : public ControlBackend {
   std::string addresses() override;
   std::string overview(std::uint64_t after) override;
   std::string flush_recording() override;
+  std::string check_options(const std::vector<std::string>& arguments) override;
 
   Timeline& timeline() noexcept { return timeline_; }
   // Returns the lines of the timeline that no earlier call has returned. It stops at a recent request that

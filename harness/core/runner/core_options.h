@@ -39,6 +39,8 @@ struct CoreOptions {
   // which real secrets may replace the stand-ins, and
   // SessionCore::resume() takes the place of wait_until_ready().
   std::optional<JournalHead> resumed;
+  // Those of `wavetank serve`, with which attached fixtures compare their own.
+  std::vector<std::string> arguments;
 };
 
 // The status is InvalidArgument with a sentence.

@@ -9,7 +9,7 @@ StatusOr<cluster::ClusterOptions> recorded_options(const JournalHead& head) {
   if (!options.ok()) return options;
   // Earlier releases started a broker without waiting for the stores, and their inputs rely on that timing.
   options->activation_barrier = head.options_json.find(R"("start_stopped":)") != std::string::npos;
-  options->loads_as_recorded = head.options_json.find(R"("scram_credentials":)") == std::string::npos;
+  options->is_recorded_by_0_9 = head.options_json.find(R"("scram_credentials":)") == std::string::npos;
   if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
   return options;
 }

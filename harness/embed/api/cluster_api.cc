@@ -11,6 +11,7 @@
 #include "harness/search/test_folder.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/topic_names.h"
+#include "sim/cluster/whole_lists.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -40,10 +41,11 @@ json::object on_broker(std::string_view name, int broker) {
 std::string url_or_warning(detail::ClusterImpl& cluster, const std::string& method, std::string url) {
   if (detail::RunHooks* const run = cluster.run) run->admit_real_clients();
   if (!url.empty()) return url;
-  cluster.warn(method, method + "() is empty, because " +
-                           (cluster.session().bootstrap().empty()
-                                ? "a cluster in virtual time has no sockets."
-                                : "the replicated log keeps Pulsar's ports closed."));
+  cluster.warn(
+      wt::WarningKind::absent_address, method,
+      method + "() is empty, because " +
+          (cluster.session().bootstrap().empty() ? "a cluster in virtual time has no sockets."
+                                                 : "the replicated log keeps Pulsar's ports closed."));
   return url;
 }
 
@@ -196,6 +198,7 @@ std::vector<std::string> Cluster::warnings() const {
 void Cluster::check_warnings() const {
   const auto impl = impl_;
   const json::object response = impl->ask("warnings");
+  impl->test_end.note_known_failures(wt::harness::json_access::number_at(response, "failures"));
   if (const json::value* const failure = response.if_contains("last_failure"))
     throw Error(ErrorCode::invalid_argument, std::string(wt::cluster::view(failure->as_string())));
 }
@@ -228,11 +231,10 @@ Partition Cluster::partition(const std::string& topic, int number) const {
 
 std::vector<std::string> Cluster::groups() const {
   const auto impl = impl_;
-  impl->check_callable(false);
-  wt::harness::Session& session = impl->session();
-  const auto ids = session.driver().call([&] { return session.simulated().cluster().groups(); });
-  if (!ids.ok()) detail::ClusterImpl::raise(ids.status());
-  return *ids;
+  std::vector<std::string> ids;
+  const json::object answer = impl->ask("groups");
+  for (const json::value& group : answer.at("groups").as_array()) ids.push_back(text_at(group, "group"));
+  return ids;
 }
 
 Group Cluster::group(const std::string& id) const {
@@ -264,9 +266,13 @@ std::vector<Subscription> Cluster::subscriptions(const std::string& topic) const
   const auto impl = impl_;
   impl->check_callable(false);
   wt::harness::Session& session = impl->session();
-  const auto views = session.driver().call(
-      [&] { return wt::cluster::subscriptions_of(session.simulated().cluster(), topic); });
+  wt::Status whole;
+  const auto views = session.driver().call([&] {
+    whole = wt::cluster::check_subscription_list(session.simulated().cluster(), topic);
+    return wt::cluster::subscriptions_of(session.simulated().cluster(), topic);
+  });
   if (!views.ok()) detail::ClusterImpl::raise(views.status());
+  detail::ClusterImpl::require_whole_list(whole);
   if (!*views) throw Error(ErrorCode::not_found, "There is no topic '" + topic + "'.");
   std::vector<Subscription> all;
   for (const wt::cluster::SubscriptionView& view : **views) all.push_back(detail::to_subscription(view));
@@ -277,12 +283,11 @@ std::vector<Subscription> Cluster::subscriptions(const std::string& topic) const
 
 std::vector<std::string> Cluster::transactions() const {
   const auto impl = impl_;
-  impl->check_callable(false);
-  wt::harness::Session& session = impl->session();
-  const auto ids =
-      session.driver().call([&] { return wt::cluster::transactional_ids(session.simulated().cluster()); });
-  if (!ids.ok()) detail::ClusterImpl::raise(ids.status());
-  return *ids;
+  std::vector<std::string> ids;
+  const json::object answer = impl->ask("transactions");
+  for (const json::value& one : answer.at("transactions").as_array())
+    ids.push_back(text_at(one, "transactional_id"));
+  return ids;
 }
 
 Transaction Cluster::transaction(const std::string& id) const {
@@ -437,10 +442,9 @@ void Cluster::reset_connection(std::uint64_t connection) {
 namespace {
 
 // The first condition spares other requests a second parse.
-bool is_reset(std::string_view request) {
-  return request.find("reset") != std::string_view::npos &&
-         wt::harness::json_access::text_at(wt::harness::traffic::parse_or_null(std::string(request)), "do") ==
-             "reset";
+bool is_command(std::string_view request, std::string_view name) {
+  return request.find(name) != std::string_view::npos &&
+         text_at(wt::harness::traffic::parse_or_null(std::string(request)), "do") == name;
 }
 
 }  // namespace
@@ -449,7 +453,9 @@ std::string Cluster::execute(std::string_view request) {
   const auto impl = impl_;
   impl->check_callable(true);
   std::string response = impl->session().execute(std::string(request));
-  if (is_reset(request) && wt::cluster::is_result(response)) impl->note_reset();
+  if (is_command(request, "reset") && wt::cluster::is_result(response)) impl->note_reset();
+  if (is_command(request, "add_rule") && wt::cluster::is_result(response))
+    impl->test_end.add_rule(detail::unwrap(response).at("rule").to_number<std::uint32_t>());
   return wt::harness::with_counterpart(request, std::move(response));
 }
 

@@ -114,24 +114,15 @@ void Cluster::track_requests(std::size_t limit) {
   request["on"] = limit > 0;
   if (limit > 0) request["limit"] = limit;
   impl->tell(request);
-  if (limit > 0) impl->has_tracked_requests = true;
 }
 
 std::vector<Request> Cluster::requests() const {
   const auto impl = impl_;
   std::vector<Request> all;
-  for (;;) {
-    json::object question = request_to("get", "requests");
-    question["after"] = all.empty() ? 0 : all.back().number;
-    const json::object answer = impl->ask(question);
-    const json::array& page = answer.at("requests").as_array();
-    for (const json::value& one : page) all.push_back(request_from(one.as_object()));
-    if (!page.empty()) continue;
-    if (all.empty() && !answer.at("on").as_bool() && !impl->has_tracked_requests)
-      impl->warn("requests",
-                 "requests() is empty because no request was tracked. Call track_requests() first.");
-    return all;
-  }
+  const json::object answer = impl->ask("requests");
+  for (const json::value& one : answer.at("requests").as_array())
+    all.push_back(request_from(one.as_object()));
+  return all;
 }
 
 void Cluster::clear_requests() {

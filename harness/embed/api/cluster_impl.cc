@@ -16,6 +16,7 @@
 #include "sim/broker/settings.h"
 #include "sim/clients/history.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/cluster/whole_lists.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wavetank {
@@ -53,6 +54,7 @@ ErrorCode code_from_name(std::string_view name) {
   if (name == "timed_out") return ErrorCode::timed_out;
   if (name == "unavailable") return ErrorCode::unavailable;
   if (name == "interrupted") return ErrorCode::interrupted;
+  if (name == "incomplete") return ErrorCode::incomplete;
   if (name == "finding") return ErrorCode::finding;
   if (name == "stopped") return ErrorCode::stopped;
   return ErrorCode::invalid_argument;
@@ -137,6 +139,13 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
       start ? std::make_shared<wt::harness::check::Witness>(session_->simulated().cluster(), *history)
             : nullptr;
   if (agent_ != nullptr) agent_->join(*session_);
+  // No client can notice the log, so it needs no command in the recording. A campaign has too many runs for
+  // it.
+  if (!start) {
+    on_own_thread([this] {
+      session_->simulated().cluster().controls().requests.start(wt::kafka::RequestLog::kDefaultLimit);
+    });
+  }
   if (options.timeline) display_ = std::make_unique<Display>(*session_);
   for (const auto& [name, spec] : options.topics)
     unwrap(session_->execute_at_start(request_text(topic_request(name, spec))));
@@ -155,7 +164,7 @@ ClusterImpl::~ClusterImpl() {
     wt::harness::end_session(std::move(session_));
     return;
   }
-  print_failures(*session_, finding_read_);
+  if (!is_end_checked_) print_failures(*session_, finding_read_);
   session_->stop();
 }
 
@@ -166,6 +175,20 @@ void ClusterImpl::raise(const wt::Status& status) {
   if (status.code() == wt::StatusCode::kDeadlineExceeded) code = ErrorCode::timed_out;
   if (status.code() == wt::StatusCode::kAborted) code = ErrorCode::interrupted;
   throw Error(code, std::string(wt::message_of(status)));
+}
+
+void ClusterImpl::require_whole_list(const wt::Status& status) {
+  if (status.ok()) return;
+  throw Error(code_from_name(wt::cluster::list_error_code(status)), std::string(wt::message_of(status)));
+}
+
+std::string ClusterImpl::check_test_end(bool is_cluster_end) {
+  is_end_checked_ = is_cluster_end;
+  if (finding_read_) return "";
+  if (!is_cluster_end)
+    return test_end.check_test([this](const std::string& one) { return session_->query(one); });
+  // The driver has stopped, so the simulation belongs to this thread.
+  return test_end.check_all([this](const std::string& one) { return session_->simulated().query(one); });
 }
 
 void ClusterImpl::check_callable(bool looking) {
@@ -274,8 +297,8 @@ std::optional<Finding> ClusterImpl::finding(bool read) {
   return found;
 }
 
-void ClusterImpl::warn(const std::string& name, const std::string& message) {
-  const auto add = [&] { wt::warn(session_->simulated().kernel(), name, message); };
+void ClusterImpl::warn(wt::WarningKind kind, const std::string& name, const std::string& message) {
+  const auto add = [&] { wt::warn(session_->simulated().kernel(), kind, name, message); };
   if (in_predicate || !session_->driver().call(add).ok())
     std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
 }

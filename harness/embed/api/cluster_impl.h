@@ -6,6 +6,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "harness/embed/api/raised_timeouts.h"
+#include "harness/embed/api/test_end.h"
 #include "harness/host/session/session.h"
 #include "harness/process/faults/fault.h"
 #include "sim/cluster/descriptions.h"
@@ -83,12 +84,16 @@ class ClusterImpl {
   void note_removed_rules();
   void note_reset();
   [[noreturn]] static void raise(const wt::Status& status);
+  // Throws unless this status of sim/cluster/whole_lists.h is OK.
+  static void require_whole_list(const wt::Status& status);
 
   bool wait_until(const std::function<bool(const View&)>& predicate, Duration timeout, bool reports);
   std::optional<Finding> finding(bool read);
   // Raises a warning about the program's use of this interface. Where the cluster cannot be called, it is
   // only printed.
-  void warn(const std::string& name, const std::string& message);
+  void warn(wt::WarningKind kind, const std::string& name, const std::string& message);
+  // Returns why the test fails at its end, or at that of the cluster. The text is empty if it may pass.
+  std::string check_test_end(bool is_cluster_end);
 
   std::atomic<bool> is_campaign_run = false;
   std::atomic<RunHooks*> run = nullptr;                    // while a campaign's function runs
@@ -97,10 +102,10 @@ class ClusterImpl {
   std::shared_ptr<wt::harness::check::Witness>
       witness;  // It observes such a cluster from before its first load.
   std::atomic<bool> has_stopped_recording = false;
-  std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;
   std::atomic<int> client_count = 0;
   RaisedTimeouts raised_timeouts;
+  TestEnd test_end;
 
  private:
   Options options_;
@@ -109,6 +114,7 @@ class ClusterImpl {
   std::unique_ptr<Display> display_;
   std::atomic<wt::harness::search::FaultInjector*> injector_ = nullptr;
   std::atomic<bool> finding_read_ = false;
+  bool is_end_checked_ = false;
 };
 
 // The simulation as a predicate sees it, on the driver's thread.

@@ -9,6 +9,7 @@
 #include "harness/embed/api/display.h"
 #include "sim/cluster/incident_list.h"
 #include "sim/cluster/topic_names.h"
+#include "sim/cluster/whole_lists.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -74,10 +75,13 @@ std::optional<SimulatedKind> wanted_kind(std::optional<IncidentKind> kind) {
   throw Error(ErrorCode::invalid_argument, "There is no kind of incident " + detail::printed(*kind) + ".");
 }
 
-Incidents incidents_of(const wt::cluster::Cluster& cluster, std::optional<SimulatedKind> kind,
-                       std::string_view topic) {
-  wt::cluster::FoundIncidents found = cluster.incidents().find(
-      {.kind = kind, .topic = topic.empty() ? "" : wt::cluster::resolve_topic(cluster, topic)});
+wt::cluster::IncidentFilter incident_filter(const wt::cluster::Cluster& cluster,
+                                            std::optional<SimulatedKind> kind, std::string_view topic) {
+  return {.kind = kind, .topic = topic.empty() ? "" : wt::cluster::resolve_topic(cluster, topic)};
+}
+
+Incidents incidents_of(const wt::cluster::Cluster& cluster, const wt::cluster::IncidentFilter& filter) {
+  wt::cluster::FoundIncidents found = cluster.incidents().find(filter);
   Incidents all{.dropped = found.dropped};
   for (auto& [incident, occurrences] : found.entries) {
     all.items.push_back({.kind = published_kind(kIncidentKindPairs, incident.kind),
@@ -113,7 +117,7 @@ std::string detail::printed(TroubleKind kind) {
 }
 
 Incidents View::incidents(std::optional<IncidentKind> kind, std::string_view topic) const {
-  return incidents_of(impl_.cluster(), wanted_kind(kind), topic);
+  return incidents_of(impl_.cluster(), incident_filter(impl_.cluster(), wanted_kind(kind), topic));
 }
 
 Incidents Cluster::incidents(std::optional<IncidentKind> kind, std::string_view topic) const {
@@ -121,9 +125,16 @@ Incidents Cluster::incidents(std::optional<IncidentKind> kind, std::string_view 
   impl->check_callable(false);
   const std::optional<SimulatedKind> wanted = wanted_kind(kind);
   wt::harness::Session& session = impl->session();
-  auto found =
-      session.driver().call([&] { return incidents_of(session.simulated().cluster(), wanted, topic); });
+  wt::Status whole;
+  auto found = session.driver().call([&] {
+    const wt::cluster::Cluster& cluster = session.simulated().cluster();
+    const wt::cluster::IncidentFilter filter = incident_filter(cluster, wanted, topic);
+    Incidents all = incidents_of(cluster, filter);
+    whole = wt::cluster::check_incident_list(cluster, filter, all.dropped);
+    return all;
+  });
   if (!found.ok()) detail::ClusterImpl::raise(found.status());
+  detail::ClusterImpl::require_whole_list(whole);
   return *std::move(found);
 }
 

@@ -98,6 +98,9 @@ void retire_cluster(ClusterImpl& cluster) noexcept {
     std::string timeline = is_unwound && cluster.display() != nullptr ? cluster.display()->timeline() : "";
     cluster.session().stop();
     if (cluster.is_campaign_run) return;
+    // An exception has ended the test early, so it may not have reached its rules.
+    if (const std::string problem = is_unwound ? "" : cluster.check_test_end(true); !problem.empty())
+      add_test_problem(problem);
     auto recording =
         keeps_recording ? wt::harness::snapshot_of(cluster.session()) : wt::harness::RecordingSnapshot();
     lock.lock();
@@ -138,6 +141,21 @@ std::string failure_recordings(const std::string& test) {
 
 void begin_test_case(const std::string& name) {
   wt::harness::begin_test_case(name);
+  WatchedRecordings& all = watched_recordings();
+  const std::scoped_lock lock(all.mutex);
+  for (const WatchedCluster& one : all.running) one.cluster->test_end.begin_test();
+}
+
+std::string end_test_case() {
+  WatchedRecordings& all = watched_recordings();
+  const std::scoped_lock lock(all.mutex);
+  for (const WatchedCluster& one : all.running) {
+    // Another thread may be the one that drives it.
+    if (one.cluster->is_campaign_run || one.cluster->options().drive == Drive::caller) continue;
+    if (const std::string problem = one.cluster->check_test_end(false); !problem.empty())
+      add_test_problem(problem);
+  }
+  return take_test_problems();
 }
 
 }  // namespace detail

@@ -97,15 +97,13 @@ struct RuleBuilder::State {
   ~State() {
     if (has_action || std::uncaught_exceptions() > exceptions_at_start) return;
     try {
-      warn("A rule at '" + point + "' has no effect, because it has no action such as crash() or observe().");
+      const std::string message =
+          "A rule at '" + point + "' has no effect, because it has no action such as crash() or observe().";
+      const std::shared_ptr<ClusterImpl> locked = cluster.lock();
+      locked ? locked->warn(wt::WarningKind::idle_rule, message, message) : detail::add_test_problem(message);
     } catch (const std::exception&) {
       // Memory is gone, and a destructor cannot report that.
     }
-  }
-
-  void warn(const std::string& message) const {
-    if (const std::shared_ptr<ClusterImpl> locked = cluster.lock()) return locked->warn(message, message);
-    std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
   }
 
   std::weak_ptr<ClusterImpl> cluster;
@@ -160,6 +158,11 @@ RuleBuilder& RuleBuilder::restart() {
   state_->body["restart"] = true;
   return *this;
 }
+RuleBuilder& RuleBuilder::may_stay_unused() {
+  state_->body["may_stay_unused"] = true;
+  return *this;
+}
+
 RuleBuilder& RuleBuilder::broker(int id) {
   state_->body["broker"] = id;
   return *this;
@@ -199,13 +202,15 @@ Rule RuleBuilder::arm(std::string_view action) {
   const std::shared_ptr<ClusterImpl> cluster = alive(state_->cluster);
   json::object body = state_->body;
   if (body.contains("delay_us") && arguments.contains("delay_us"))
-    state_->warn("after() has no effect on a rule with " + std::string(action) +
-                 "(), which has its own time.");
+    throw Error(ErrorCode::invalid_argument,
+                "after() cannot act on a rule with " + std::string(action) + "(), which has its own time.");
   for (const auto& argument : arguments) body[argument.key()] = argument.value();
   if (!body.contains("answers")) body["action"] = json_text_of(action);
   const wt::StatusOr<json::object> request = wt::harness::rule_request(body);
   if (!request.ok()) ClusterImpl::raise(request.status());
-  return Rule(state_->cluster, cluster->tell(*request).at("rule").to_number<std::uint32_t>());
+  const auto id = cluster->tell(*request).at("rule").to_number<std::uint32_t>();
+  cluster->test_end.add_rule(id);
+  return Rule(state_->cluster, id);
 }
 
 Rule RuleBuilder::observe() {

@@ -73,6 +73,7 @@ std::uint32_t View::id_of(const Rule& rule) const {
 std::uint64_t View::hits(const Rule& rule) const {
   const auto state = impl_.cluster().rules().state(id_of(rule));
   if (!state) throw Error(ErrorCode::not_found, absl::StrCat("There is no rule ", rule.id(), "."));
+  impl_.cluster().rules().note_read(rule.id());
   return state->hits;
 }
 

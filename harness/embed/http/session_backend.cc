@@ -68,6 +68,10 @@ std::string SessionBackend::flush_recording() {
   return call([this] { return core_->flush_recording(); });
 }
 
+std::string SessionBackend::check_options(const std::vector<std::string>& arguments) {
+  return call([&] { return core_->check_options(arguments); });
+}
+
 std::string SessionBackend::keep_recording(const std::string& name) {
   return keep_snapshot(snapshot_of(session_), name);
 }

@@ -26,6 +26,7 @@ class SessionBackend final : public ControlBackend {
   // thread. After the session's end: of all that is left, at once.
   void follow(const std::function<void(std::string)>& told);
   std::string flush_recording() override;
+  std::string check_options(const std::vector<std::string>& arguments) override;
   std::string keep_recording(const std::string& name) override;
   // Returns the whole diagnosis with the patience of a failed test, in no order.
   StatusOr<std::vector<diagnosis::Trouble>> troubles();

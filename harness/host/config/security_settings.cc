@@ -89,6 +89,8 @@ Status check_kafka_config(const SessionOptions& options, const Listeners& listen
                            (checks_tokens && parts.name == config::kJwtValidatorClass);
   if (names_guard && !value.starts_with("org.apache.kafka."))
     return cannot_apply(key, "Wavetank runs no Java class");
+  if (parts.name.ends_with(".policy.class.name"))
+    return cannot_apply(key, "Wavetank runs no Java class, and would allow what that one refuses");
   if (has_sasl && parts.name == config::broker::kSaslJaasConfig.name && has_foreign_login_module(value))
     return cannot_apply(key, "Wavetank runs no login module of your own");
   const std::string obstacle = checks_tokens ? obstacle_to_token_check(options, key, value) : "";

@@ -66,9 +66,8 @@ StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const Listene
   return address;
 }
 
-// The test is not at fault, so this fails no strict run.
 void Driver::warn_of_machine(const std::string& name, const std::string& message) {
-  kernel_.warnings().add(name, message, kernel_.now(), /*refused=*/true);
+  warn(kernel_, WarningKind::machine, name, message);
 }
 
 bool Driver::set_listening(std::size_t index, bool listening) {

@@ -12,6 +12,8 @@
 #include "harness/host/system/file_sink.h"
 #include "harness/host/system/shared_clock.h"
 #include "harness/host/system/test_run.h"
+#include "sim/cluster/commands/command.h"
+#include "sim/cluster/events.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
@@ -27,6 +29,23 @@ void print_warning(const std::string& message) {
   std::fprintf(stderr, "wavetank: warning: %s\n", printable(message).c_str());
   note_warning_in_test_run(printable(message));
 }
+
+}  // namespace
+
+namespace {
+
+// They show `wavetank test` that a program without a runner has tested something.
+class SimulatedCallCounter final : public Observer {
+ public:
+  explicit SimulatedCallCounter(SessionCore& core)
+      : observation_(core.simulated().kernel().observers(), *this) {}
+  void on_command_start(const events::CommandStart& start) override {
+    if (start.command.has(cluster::commands::Trait::controls_client)) count_simulated_call_in_test_run();
+  }
+
+ private:
+  Observation observation_;
+};
 
 }  // namespace
 
@@ -95,6 +114,8 @@ Status Session::begin() {
   driver_ = std::make_unique<Driver>(simulated_, driver, process_wall_clock(), recorder_.get());
   if (driver.listen) watch_client_processes(*driver_, simulated_.cluster());
   core_ = std::make_unique<SessionCore>(options_, simulated_, driver_->runner());
+  if (is_in_test_run()) add_part<SimulatedCallCounter>();
+  if (pauses_of_test_run() != nullptr) simulated_.cluster().rules().set_disturbed(true);
   if (Status started = driver_->start(); !started.ok()) return started;
   addresses_ = client_addresses(simulated_, options_.cluster, driver_->addresses());
   if (options_.cluster.start_stopped || options_.resumed) return ok_status();

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "sim/kernel/status.h"
 
 namespace wt::harness {
@@ -12,8 +13,10 @@ namespace wt::harness {
 class Child {
  public:
   // With the program's own environment and these variables, NAME=VALUE. It is looked for as a shell does.
+  // Except on Windows, `streams` gives it other descriptors than this program's standard ones.
   static StatusOr<Child> start(const std::vector<std::string>& command,
-                               const std::vector<std::string>& variables);
+                               const std::vector<std::string>& variables,
+                               const std::map<int, int>& streams = {});
 
   // Its exit code once it has ended, 128 and the signal's number when that ended it.
   std::optional<int> exit_code();

@@ -33,6 +33,7 @@
 struct TestCounts {
   int64_t clusters;  // The shim itself adds those of WT_CLOCK_CLUSTER_FUNCTION.
   int64_t requests;
+  int64_t simulated_calls;  // Those of simulated clients, which use no socket.
 };
 
 // The shim exports a function of this name without arguments. It returns a pointer to a PauseLink under

@@ -31,6 +31,7 @@ inline std::chrono::steady_clock::time_point real_now() {
 std::string start_test_run(const std::string& program, char** arguments);
 // The summary of a sweep has these. The shim itself counts the clusters that share its clock.
 void count_in_test_run(int clusters, int requests);
+void count_simulated_call_in_test_run();
 // Returns the requests so far, to all clusters of the run.
 std::int64_t requests_in_test_run();
 

@@ -49,6 +49,18 @@ std::string counter_name(const RequestRow& request) {
   return counter_name(counter_of(request));
 }
 
+bool can_act(const cluster::ClusterOptions& options, const Fault& fault) {
+  namespace commands = cluster::commands;
+  // A rule with a mistake is left to the cluster, which names that.
+  StatusOr<cluster::json::object> fields = rule_request(rule_of(fault));
+  if (!fields.ok()) return true;
+  fields->erase("do");
+  const auto request = commands::read<commands::RuleRequest>(*fields);
+  if (!request.ok()) return true;
+  const StatusOr<FaultRule> rule = commands::to_fault_rule(*request);
+  return !rule.ok() || !check_rule(*rule).ok() || !commands::why_idle(options, *rule);
+}
+
 std::vector<Fault> counters_of(const cluster::ClusterOptions& options) {
   std::vector<Fault> counters;
   for (const FaultPoint& point : kFaultPoints) {
@@ -59,14 +71,7 @@ std::vector<Fault> counters_of(const cluster::ClusterOptions& options) {
         counters.push_back(counter_of(request));
     }
   }
-  // In strict mode a warning would be an error.
-  std::erase_if(counters, [&options](const Fault& counter) {
-    namespace commands = cluster::commands;
-    cluster::json::object fields = rule_request(rule_of(counter)).value();
-    fields.erase("do");
-    const FaultRule rule = commands::to_fault_rule(*commands::read<commands::RuleRequest>(fields)).value();
-    return commands::warning_about(options, rule).has_value();
-  });
+  std::erase_if(counters, [&options](const Fault& counter) { return !can_act(options, counter); });
   return counters;
 }
 

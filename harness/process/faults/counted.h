@@ -18,6 +18,8 @@ namespace wt::harness::faults {
 using Passes = std::map<std::string, std::uint64_t>;
 
 std::string counter_name(const Fault& fault);
+// Returns false for a fault whose rule a cluster with these options would refuse.
+bool can_act(const cluster::ClusterOptions& options, const Fault& fault);
 // The rules that count the passes of every point and request which a cluster with these options has.
 std::vector<Fault> counters_of(const cluster::ClusterOptions& options);
 

@@ -124,7 +124,7 @@ void end_process(int status, enum ShimCause cause) {
   if (me == first_process && is_test() && self->id != 0) outlive_children();
   if (me == first_process && is_test()) {
     report_passes();
-    POST(ShimCounts, tree->test.counts.clusters, tree->test.counts.requests);
+    POST(ShimCounts, tree->test.counts.clusters, tree->test.counts.requests, tree->test.counts.simulated_calls);
   }
   report_end(me, status, cause);
   if (me == first_process) {

@@ -253,6 +253,7 @@ struct ShimTouched {
 struct ShimCounts {
   int64_t clusters;
   int64_t requests;
+  int64_t simulated_calls;
 };
 
 // What follows happens at this time, which is before the horizon.

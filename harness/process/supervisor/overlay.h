@@ -1,4 +1,4 @@
-// Under explore and `test --isolated`, all files of the machine are copied on write. Before a process changes
+// Under explore and `wavetank test`, all files of the machine are copied on write. Before a process changes
 // a path, the run claims it, and from then on every process finds it in the run's folder. shim/overlay.c is
 // the other half.
 //

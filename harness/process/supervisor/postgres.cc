@@ -80,10 +80,16 @@ Postgres::Postgres(const Variables& variables, const std::string& root)
       password_(variable_or(variables, "PGPASSWORD", kName)),
       database_(variable_or(variables, "PGDATABASE", kName)) {}
 
-// With TZ, initdb does not try every time zone of the machine.
+// With TZ, initdb does not try every time zone of the machine. As on a usual server, lower() knows Unicode.
 Postgres::Command Postgres::initialisation() const {
-  return {"/usr/bin/env", "TZ=UTC",          programs_ + "/initdb", "--no-sync",           "--no-locale",
-          "--auth=trust", "--encoding=UTF8", "--wal-segsize=1",     "--username=" + user_, kPostgresData};
+  Command command = {"/usr/bin/env",        "TZ=UTC",       programs_ + "/initdb", "--no-sync",
+                     "--no-locale",         "--auth=trust", "--encoding=UTF8",     "--wal-segsize=1",
+                     "--username=" + user_, kPostgresData};
+  if (const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)) {
+    ::freelocale(unicode);
+    command.emplace_back("--lc-ctype=C.UTF-8");
+  }
+  return command;
 }
 
 Postgres::Command Postgres::creation() const {
@@ -99,10 +105,6 @@ Postgres::Command Postgres::offline_preparation() const {
       creation().empty() ? ""
                          : "CREATE DATABASE \"" + absl::StrReplaceAll(database_, {{"\"", "\"\""}}) + "\"";
   Command command = initialisation();
-  if (const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)) {
-    ::freelocale(unicode);
-    command.emplace_back("--lc-ctype=C.UTF-8");
-  }
   command.insert(command.begin(),
                  {"/bin/sh", "-ec", kScript, "sh", programs_ + "/postgres", kPostgresData, statement});
   return command;
@@ -115,8 +117,9 @@ Postgres::Command Postgres::server(const std::string& addresses) const {
 }
 
 // These settings make the start and the idle time cheap. A crash of processes loses no write without fsync.
-void Postgres::write_settings(const std::string& run_folder, int max_connections) {
-  append_settings(run_folder, absl::StrCat("\nmax_connections = ", max_connections) + R"(
+void Postgres::write_settings(const std::string& run_folder) {
+  append_settings(run_folder, R"(
+max_connections = 100
 unix_socket_directories = ''
 shared_buffers = 8MB
 max_files_per_process = 100

@@ -12,9 +12,6 @@ class Postgres {
  public:
   using Command = std::vector<std::string>;
   static constexpr const char* kName = "postgres";
-  // A suite's pools may need PostgreSQL's default. A search starts the server far more often.
-  static constexpr int kConnectionsOfTest = 100;
-  static constexpr int kConnectionsOfSearch = 60;
 
   // It takes PATH, PGUSER, PGPASSWORD and PGDATABASE from the variables. Throws a Problem if neither that
   // PATH nor the packages' folders below `root` have a server.
@@ -25,13 +22,13 @@ class Postgres {
   // The first creates the data folder, and the second needs the server. It may be empty.
   Command initialisation() const;
   Command creation() const;
-  // It does the work of both without a server, for a test. As on a usual server, lower() then knows Unicode.
+  // It does the work of both without a server, for a test.
   Command offline_preparation() const;
   Command server(const std::string& addresses = "127.0.0.1") const;
   Variables client_variables() const;
 
   // These take the real folder of a run. The first two follow the initialisation and the preparation.
-  static void write_settings(const std::string& run_folder, int max_connections);
+  static void write_settings(const std::string& run_folder);
   static void allow_wanted_log(const std::string& run_folder);
   // Returns what ALTER SYSTEM has written.
   static std::string altered_settings(const std::string& run_folder);

@@ -31,13 +31,14 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
       return is_library ? " If it only needs longer, raise spin_limit."
                         : " If it only needs longer, raise --spin-limit.";
     case Remedy::outside_path:
-      if (is_test) return " If the real one may be changed, leave out --isolated.";
+      if (is_test) return " If the real one may be changed, give --real-files.";
       if (is_library) return " If the real one may be changed, set Campaign::isolated to false.";
       return " If the real one may be changed, name it with --outside-path.";
     case Remedy::memory_limit:
       return is_library ? " Look for a leak, or raise memory_limit_bytes."
                         : " Look for a leak, or raise --memory-limit.";
     case Remedy::file_limit:
+      if (is_test) return " Look for endless writes, or give --real-files.";
       return is_library ? " Look for endless writes, or raise file_limit_bytes."
                         : " Look for endless writes, or raise --file-limit.";
     case Remedy::real_time_limit:

@@ -29,13 +29,15 @@ class Terminal {
 
   // See ShimTouched and ShimCounts.
   virtual void note_real_file(const std::string& path, bool is_new) = 0;
-  virtual void note_counts(std::int64_t clusters, std::int64_t requests) = 0;
+  virtual void note_counts(std::int64_t clusters, std::int64_t requests, std::int64_t simulated_calls) = 0;
   virtual void note_cluster_warning(const std::string& text) = 0;
   virtual void note_for_failure(const std::string& text) = 0;
   // A process is in this run of a campaign, or with an empty text in none.
   virtual void note_open_run(int pid, const std::string& description) = 0;
   // The command has chosen this port itself, and nothing listens there, inside or outside.
   virtual void note_refused_port(std::int64_t port) = 0;
+  // The command was refused by the simulation where a server listens outside.
+  virtual void note_hidden_server() = 0;
   // The user must not have to wait for the end of the run to learn of it.
   virtual void warn_at_once(const std::string& text) = 0;
   // See ShimSection.

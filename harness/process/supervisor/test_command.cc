@@ -3,8 +3,10 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <re2/re2.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
@@ -42,6 +44,16 @@ bool is_of_docker(std::int64_t port, const std::string& unix_socket, const Varia
   const auto host = variables.find("DOCKER_HOST");
   return host != variables.end() &&
          host->second.ends_with(unix_socket.empty() ? absl::StrCat(":", port) : unix_socket);
+}
+
+// Suites also look up hosts that must not exist, so only one that the environment names counts as a server.
+bool is_named_host(const std::string& host, const Variables& variables) {
+  const RE2 mention(absl::StrCat("(^|[/@,=])", RE2::QuoteMeta(host), "($|[:/,])"));
+  return !host.empty() && std::ranges::any_of(variables, [&mention](const auto& variable) {
+    static const RE2 kOfServer("(?i)host|url|uri|dsn|addr|server|broker|endpoint|connection");
+    return variable.first != "HOSTNAME" && RE2::PartialMatch(variable.first, kOfServer) &&
+           RE2::PartialMatch(variable.second, mention);
+  });
 }
 
 bool only_launches(const Program& program) {
@@ -87,7 +99,7 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
   } else if (const auto* const touched = message.as<ShimTouched>()) {
     terminal.note_real_file(message.payload, touched->is_new != 0);
   } else if (const auto* const counts = message.as<ShimCounts>()) {
-    terminal.note_counts(counts->clusters, counts->requests);
+    terminal.note_counts(counts->clusters, counts->requests, counts->simulated_calls);
   } else if (const auto* const site = message.as<ShimSite>()) {
     respond(instance, terminal.pauses().add_site(*site, message.payload));
   } else if (const auto* const section = message.as<ShimSection>()) {
@@ -116,6 +128,9 @@ bool Supervisor::handle_for_test(Instance& instance, const Message& message) {
                           describe_problem(*problem, printable(message.payload)).what);
   } else if (problem != nullptr && can_cause_a_pass(problem->kind)) {
     warn(instance, describe_problem(*problem, printable(message.payload)).what);
+    if (problem->kind == problem_unknown_host &&
+        is_named_host(message.payload, instance.service->spec.launch.variables))
+      terminal.note_hidden_server();
   } else {
     if (problem != nullptr && problem->kind == problem_clock_moved) terminal.note_advance(problem->number);
     // Runtimes try the absent calls in every run, and do without them.
@@ -141,6 +156,7 @@ void Supervisor::on_outside_connection(Instance& instance, const ShimConnect& co
                      unix_socket.empty() ? absl::StrCat("port ", port) : printable(unix_socket),
                      ", whose server is outside the simulation, so tests that need it may have skipped. "
                      "Start it inside with --postgres or --peer."));
+    spec.terminal->note_hidden_server();
   } else if (is_new_port && connect.was_given_out == 0) {
     spec.terminal->note_refused_port(port);
   }

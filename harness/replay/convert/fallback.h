@@ -11,8 +11,7 @@ struct Reproduction {
   std::vector<std::string>
       missing{};  // The sentences of the recording's diagnosis that the scenario's lacks.
   std::int64_t dropped_faults = 0;
-  // Released conversions ended well in spite of these three, so they change the verdict but not the exit
-  // code. The notes of the conversion describe them.
+  // The notes of the conversion describe these three.
   std::int64_t missing_flows = 0;
   std::int64_t other_incidents = 0;
   bool needs_no_fault = false;

@@ -244,11 +244,12 @@ std::string play_calm(const Scenario& workload) {
 
 std::vector<Step> point_counters(const Scenario& workload) {
   std::vector<Step> counters;
-  const bool has_registry = scenario::simulated_options(workload).registry;
+  const cluster::ClusterOptions options = scenario::simulated_options(workload);
   for (const FaultPoint& point : kFaultPoints) {
     // Such a rule would add a registry that the runs with a fault do not have.
-    if (point.needs.has(FaultNeed::registry) && !has_registry) continue;
-    add_counters(point, counters);
+    if (point.needs.has(FaultNeed::registry) && !options.registry) continue;
+    if (faults::can_act(options, faults::rule_fault(std::string(point.name), "observe").at(0)))
+      add_counters(point, counters);
   }
   return counters;
 }
@@ -312,6 +313,8 @@ StatusOr<Sweep> sweep_of(const Scenario& workload, std::uint64_t passes, const W
     if (found == calm->passes.end() || found->second == 0) sweep.unreached.emplace_back(point.name);
   }
   sweep.faults = faults::point_faults(calm->passes, passes);
+  const cluster::ClusterOptions options = scenario::simulated_options(workload);
+  std::erase_if(sweep.faults, [&options](const Fault& fault) { return !faults::can_act(options, fault); });
   return sweep;
 }
 

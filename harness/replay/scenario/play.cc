@@ -230,8 +230,7 @@ class Player {
 
   void check_warnings() {
     const Warnings& warnings = cluster_.kernel().warnings();
-    if (warnings.failures() > 0)
-      end(Played::End::missed, "warning", printable(strict_refusal(warnings.last_failure())));
+    if (warnings.failures() > 0) end(Played::End::missed, "warning", printable(warnings.last_failure()));
   }
 
   void let_in() {
@@ -368,6 +367,8 @@ class Player {
     object call = step.call;
     if (step.word() == "remove_rule") check_rule(find_last(rules_, text_at(call, "rule")));
     if (step.word() == "remove_rules") check_rules();
+    // A rule that was allowed to be refused has left nothing to release or remove.
+    if (refused_rules_.contains(text_at(call, "rule"))) return;
     if (!resolve(step, call)) return;
     if (step.word() == "add_rule") {
       call.erase("do");
@@ -378,7 +379,12 @@ class Player {
     Background work{step.name, &step, line_};
     object answer = cluster::parse_answer(stage_.execute(call));
     if (troubles_ && step.has(Trait::resets) && !answer.contains("error")) troubles_->forget();
-    if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
+    if (step.word() == "add_rule" && answer.contains("rule")) {
+      arm(step, answer.at("rule"));
+      refused_rules_.erase(step.name);
+    } else if (step.word() == "add_rule" && step.may_fail && !step.name.empty()) {
+      refused_rules_.insert(step.name);
+    }
     if (const auto* const pending = answer.if_contains("pending")) {
       work.operation = pending->to_number<std::uint64_t>();
       if (!step.background) hear(step, work);
@@ -407,7 +413,8 @@ class Player {
         step.line > 0 ? "of line " + std::to_string(step.line) : cluster::json::serialize(rule);
     const std::string& name = step.name.empty() ? place : step.name;
     const bool acts = !step.call.contains("action") || step.call.at("action") != "observe";
-    rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail, step.may_disrupt});
+    const bool must_hit = acts && !step.may_fail && !json_access::flag_at(step.call, "may_stay_unused");
+    rules_.push_back({name, rule.to_number<std::uint64_t>(), must_hit, step.may_disrupt});
     has_disrupting_rule_ = has_disrupting_rule_ || step.may_disrupt;
     if (timeline_) timeline_->name_rule(rule.to_number<RuleId>(), name);
   }
@@ -498,16 +505,13 @@ class Player {
     });
   }
 
-  // Released scenarios may ignore an error of the registry, so that is only a warning.
   void check_http_status(const Step& step, const object& answer) {
-    const bool is_admin = step.word() == "pulsar_admin_request";
     if (!step.has(Trait::sends_http) || step.expect || step.may_fail) return;
     const std::int64_t status = json_access::number_at(answer, "status");
     if (status < 400) return;
     const std::string problem = "The request for " + text_at(step.call, "path") +
                                 " has failed. If it should, add expect { status: " + std::to_string(status) +
                                 " }.";
-    if (!is_admin) return played_.warnings.push_back(printable(problem));
     if (!excuse(step)) miss(step, problem);
   }
 
@@ -566,7 +570,8 @@ class Player {
   Played played_;
   SavedValues saved_;
   std::vector<Armed> rules_;
-  std::vector<RuleId> holding_rules_;  // They hold an operation in one partition.
+  std::set<std::string> refused_rules_;  // by the names of their steps
+  std::vector<RuleId> holding_rules_;    // They hold an operation in one partition.
   std::vector<Background> background_;
   std::map<std::string, std::size_t> background_places_;  // The latest one of each name.
   // These places in `background_` have no response yet. Those of one queue get theirs in order.

@@ -23,6 +23,8 @@ namespace wt::harness::launch {
 namespace {
 
 constexpr std::int64_t kUnexplained = INT64_MAX;
+constexpr const char* kNoPause =
+    "No pause has happened, so --max-delay has tried nothing. To accept that, give --allow untried.";
 
 // Whether a lag of an earlier test may have reached into this one, and the longest of its own pauses.
 using Harshness = std::pair<bool, std::int64_t>;
@@ -137,6 +139,7 @@ class DelaySweep {
   void explain_all(const std::vector<Race*>& races, std::size_t jobs) const;
   void print_table() const;
   bool has_never_passed(const std::string& test) const;
+  bool lacks_pauses() const { return pauses_ == 0 && !run_.allowed.contains(kAllowUntried); }
 
   const TestRun run_;
   const std::unique_ptr<const WholeRun> kept_calm_ = run_calmly(run_);
@@ -145,6 +148,7 @@ class DelaySweep {
   DurationNs limit_ns_ = 0;
   SweepTally tally_;
   TestRun first_failed_ = run_;
+  std::uint64_t last_seed_ = 0;
   int code_ = 0;
   bool has_table_ = false;
   bool has_named_gap_ = false;
@@ -214,18 +218,18 @@ void DelaySweep::warn_of_gaps(const WholeRun& whole) {
 // A failure of the run without pauses counts too, if no seed has shown it.
 int DelaySweep::conclude() {
   if (ending_signal() != 0) return code_;
-  if (pauses_ == 0) tally_.warn_once("No pause has happened, so the seeds had only their short delays.");
   const auto is_news = [this](const auto& one) {
     return one.second.has_failed() && !flaky_.contains(one.first);
   };
   if (std::ranges::none_of(calm_.endings(), is_news)) return code_;
   count_endings(calm_);
-  if (calm_.exit_code() == 0) return code_;
+  const bool is_hidden = calm_.exit_code() == 0;
+  if (is_hidden && run_.allowed.contains(kAllowHiddenFailure)) return code_;
   ++failed_seeds_;
   if (code_ != 0) return code_;
   write_whole(STDOUT_FILENO, search::read_file(calm_.run().output_file()));
   tell_user("The command fails in its first run, which has seed 1 and no pauses.");
-  return calm_.exit_code();
+  return is_hidden ? kExitMissed : calm_.exit_code();
 }
 
 // Without the names of tests, another failure could not be told from the first.
@@ -238,6 +242,7 @@ bool DelaySweep::take(const TestRun& seed, int code) {
   count_endings(whole);
   warn_of_gaps(whole);
   const bool names_tests = whole.endings().size() > 1 || calm_.endings().size() > 1;
+  RunVerdict verdict;
   if (code == 0) {
     ReportedPass reported;
     for (const auto& [name, ending] : whole.endings()) {
@@ -245,27 +250,30 @@ bool DelaySweep::take(const TestRun& seed, int code) {
       reported.skipped += ending.counts().skipped;
       if (ending.has_failed()) reported.failed_tests.insert(name);
     }
-    tally_.add_pass(seed, names_tests ? std::optional(reported) : std::nullopt);
-  } else if (++failed_seeds_ == 1) {
+    verdict = tally_.add_pass(seed, names_tests ? std::optional(reported) : std::nullopt);
+    if (!verdict.hidden_failure.empty()) code = kExitMissed;
+  }
+  if (code != 0 && ++failed_seeds_ == 1) {
     code_ = code;
     report_failed_seed(first_failed_ = seed, seed.seed - run_.seed, tally_);
+    verdict.print();
     repeat_failure(seed, code);
   } else {
     for (const std::string& warning : whole.suite().warnings()) tally_.warn_once(warning);
   }
-  std::error_code ignored;
-  std::filesystem::remove_all(seed.folder, ignored);
+  drop_passed_seed(seed, code_ == 0 && seed.seed == last_seed_);
   return code == 0 || names_tests;
 }
 
 int DelaySweep::run_many(std::uint64_t count, std::size_t jobs) {
   has_table_ = true;
+  last_seed_ = run_.seed + count - 1;
   try_seeds(run_, count, jobs,
             {std::bind_front(&DelaySweep::prepare, this), std::bind_front(&DelaySweep::take, this)});
   if (const int code = conclude(); code != 0 || ending_signal() != 0) return code;
-  tally_.print_summary(
+  if (lacks_pauses()) tally_.add_doubt(kNoPause);
+  return tally_.conclude(
       absl::StrCat("They had ", counted(pauses_, "pause"), " of up to ", run_.max_delay_ms, " ms."));
-  return 0;
 }
 
 int DelaySweep::run_one() {
@@ -275,9 +283,14 @@ int DelaySweep::run_one() {
   const WholeRun whole(run_, code_);
   count_endings(whole);
   warn_of_gaps(whole);
-  if (code_ == 0 && !flaky_.empty())
-    tell_user("warning: A test has failed, but the command has exited with 0. A retry or a pipe hides that.");
-  return conclude();
+  const bool is_undecided = code_ == 0 || code_ == kExitInconclusive;
+  if (is_undecided && !flaky_.empty() && !run_.allowed.contains(kAllowHiddenFailure)) {
+    tell_user("A test has failed, but the command has exited with 0, as after a rerun or behind a pipe.");
+    code_ = kExitMissed;
+  }
+  if (const int code = conclude(); code != 0 || !lacks_pauses()) return code;
+  tell_user(absl::StrCat("inconclusive: ", kNoPause));
+  return kExitInconclusive;
 }
 
 // The races of one wave know the pauses of all earlier waves, so the result does not depend on which job is

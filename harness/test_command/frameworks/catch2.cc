@@ -125,7 +125,7 @@ class Catch2 final : public Framework {
         version_ == 2
             ? SummaryPatterns()
             : SummaryPatterns{.counts = R"(^All tests passed \(|^No tests ran$|^test cases: +\d+ \|)",
-                              .passed = R"((\d+) (?:test case|passed))",
+                              .passed = R"((\d+) (?:test case|passed|failed as expected))",
                               .skipped = R"((\d+) skipped)",
                               .failure = R"(^test cases: .* [1-9]\d* failed( +\||$))"});
   }

@@ -13,7 +13,7 @@ class Jest final : public Framework {
     return summary.reader_of({.counts = R"(^ *Tests:? +\d+ (passed|skipped|todo))",
                               .passed = R"((\d+) passed)",
                               .skipped = R"((\d+) skipped)",
-                              .failure = R"(^ *Tests:? +\d+ failed)",
+                              .failure = R"(^ *(Tests:?|Test Suites:|Test Files) +[1-9]\d* failed)",
                               .failed_test = R"(^ *LOGGING RETRY ERRORS +(.+)$)"});
   }
 };

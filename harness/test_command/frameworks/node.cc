@@ -1,5 +1,6 @@
 // Node's own runner, which loads probes/probe.js as a reporter.
 #include <absl/strings/str_join.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <fstream>
@@ -62,10 +63,25 @@ class NodeRunner final : public Framework {
   }
 
   SummaryReader summary_reader(RunnerSummary& summary) const override {
-    return summary.reader_of({.counts = R"(^[#ℹ] (pass|skipped) \d+$)",
-                              .passed = R"(pass (\d+))",
-                              .skipped = R"(skipped (\d+))",
-                              .failure = R"(^[#ℹ] fail [1-9])"});
+    return [&summary, files = 0, has_test = false,
+            failures = summary.reader_of({.failure = R"(^[#ℹ] (fail|cancelled) [1-9])"})](
+               const std::string& line) mutable {
+      // Node counts a file without a test as one that has passed, also if a filter has left none.
+      static const RE2 kFile(R"((?:✔|ok \d+ -) \S+\.[cm]?[jt]s(?: \([\d.]+ms\))?)");
+      static const RE2 kCount(R"([#ℹ] (pass|skipped) (\d+))");
+      failures(line);
+      if (RE2::FullMatch(line, kFile)) ++files;
+      std::string outcome;
+      int count = 0;
+      if (!RE2::FullMatch(line, kCount, &outcome, &count)) return;
+      if (outcome == "skipped") {
+        if (has_test || count > 0) summary.add(0, count);
+        return;
+      }
+      has_test = files == 0 || count > files;
+      if (has_test) summary.add(count - files, 0);
+      files = 0;
+    };
   }
 };
 

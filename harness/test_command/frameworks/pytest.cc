@@ -50,12 +50,14 @@ class Pytest final : public Framework {
   SummaryReader summary_reader(RunnerSummary& summary) const override {
     return summary.reader_of(
         {.counts =
-             R"(^(=+ )?(no tests ran|(\d+ [a-z ]+, )*\d+ (passed|skipped|deselected|xfailed)(, \d+ [a-z ]+)*) in [\d.]+s)",
-         .passed = R"((\d+) passed)",
+             R"(^(=+ )?(no tests ran|(\d+ [a-z ]+, )*\d+ (passed|skipped|deselected|xfailed|xpassed)(, \d+ [a-z ]+)*) in [\d.]+s)",
+         .passed = R"((\d+) (?:passed|xfailed|xpassed))",
          .skipped = R"((\d+) skipped)",
          .failure =
-             R"(^(=+ )?(\d+ [a-z ]+, )*\d+ (failed|errors?|reruns?)(, \d+ [a-z ]+)* in [\d.]+s|^\S+ failed \(\d+ runs remaining)",
-         .failed_test = R"(^(?:FAILED|ERROR|RERUN) (\S+::.+?)(?: - .*)?$)"});
+             R"(^(=+ )?(\d+ (x?passed|skipped|deselected|xfailed|warnings?|subtests [a-z]+), )*)"
+             R"([1-9]\d* ((subtests )?failed|errors?|reruns?)(, \d+ [a-z ]+)* in \d+\.\d\ds)"
+             R"(|^\S+ failed \(\d+ runs remaining|^\.*Fatal Python error: (Aborted|Segmentation fault))",
+         .failed_test = R"(^(?:FAILED|ERROR|RERUN) (\S+\.py::.+?)(?: - .*)?$)"});
   }
 };
 

@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <map>
 
+#include <utility>
 #include "harness/test_command/frameworks/framework.h"
 
 namespace wt::harness::launch {
 namespace {
+
+constexpr std::size_t kMaxSummary_bytes = 400;
 
 const RE2& compiled_pattern(const char* pattern) {
   static std::map<std::string, RE2> all;
@@ -18,19 +21,40 @@ const RE2& compiled_pattern(const char* pattern) {
 
 }  // namespace
 
-RunnerSummary RunnerSummary::of(std::istream& output, const SummaryReader& other_reader) {
-  constexpr std::size_t kMaxSummary_bytes = 400;
+OutputReader::OutputReader() {
+  for (const Framework* framework : all_frameworks()) readers_.push_back(framework->summary_reader(summary_));
+}
+
+void OutputReader::take(int descriptor, std::string_view text) {
+  std::string& line = open_lines_[descriptor == 1 ? 0 : 1];
+  for (;;) {
+    const std::size_t end = text.find('\n');
+    if (line.size() <= kMaxSummary_bytes) line += text.substr(0, end);
+    if (end == std::string_view::npos) return;
+    take_line(std::exchange(line, {}));
+    text.remove_prefix(end + 1);
+  }
+}
+
+void OutputReader::take_line(std::string line) {
   static const RE2 kColour(R"(\x1b\[[\d;]*m|\r)");
-  RunnerSummary summary;
-  std::vector<SummaryReader> readers;
-  for (const Framework* framework : all_frameworks()) readers.push_back(framework->summary_reader(summary));
+  if (line.size() > kMaxSummary_bytes) return;
+  RE2::GlobalReplace(&line, kColour, "");
+  for (const SummaryReader& reader : readers_) reader(line);
+}
+
+RunnerSummary OutputReader::finish() {
+  for (std::string& line : open_lines_) take_line(std::exchange(line, {}));
+  return summary_;
+}
+
+RunnerSummary RunnerSummary::of(std::istream& output, const SummaryReader& other_reader) {
+  OutputReader reader;
   for (std::string line; std::getline(output, line);) {
     if (other_reader) other_reader(line);
-    if (line.size() > kMaxSummary_bytes) continue;
-    RE2::GlobalReplace(&line, kColour, "");
-    for (const SummaryReader& reader : readers) reader(line);
+    reader.take_line(line);
   }
-  return summary;
+  return reader.finish();
 }
 
 void RunnerSummary::add(std::int64_t more_passed, std::int64_t more_skipped) {

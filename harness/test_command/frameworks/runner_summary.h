@@ -1,13 +1,15 @@
-// The counts and the names with which test runners end. They go into a sweep's summary, and decide no
-// verdict.
+// The counts and the names with which test runners end.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <istream>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace wt::harness::launch {
 
@@ -33,12 +35,30 @@ struct RunnerSummary {
   bool has_failure = false;
   std::set<std::string> failed_tests;
 
-  // Asks every framework about each line. `other_reader` gets the lines as they are.
+  // `other_reader` gets the lines as they are.
   static RunnerSummary of(std::istream& output, const SummaryReader& other_reader = nullptr);
 
   void add(std::int64_t more_passed, std::int64_t more_skipped);
   void add_failure(const std::string& test);
   SummaryReader reader_of(const SummaryPatterns& patterns);
+};
+
+// Asks every framework about each line of a command's output.
+class OutputReader {
+ public:
+  OutputReader();
+  OutputReader(const OutputReader&) = delete;
+  OutputReader& operator=(const OutputReader&) = delete;
+
+  // Takes any piece of standard output, which is 1, or of standard error.
+  void take(int descriptor, std::string_view text);
+  void take_line(std::string line);
+  RunnerSummary finish();
+
+ private:
+  RunnerSummary summary_;
+  std::vector<SummaryReader> readers_;
+  std::array<std::string, 2> open_lines_;
 };
 
 }  // namespace wt::harness::launch

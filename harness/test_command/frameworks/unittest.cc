@@ -16,8 +16,9 @@ class Unittest final : public Framework {
 
   SummaryReader summary_reader(RunnerSummary& summary) const override {
     return [&summary, marks = std::int64_t{0}, skipped_classes = std::int64_t{0},
-            failures = summary.reader_of({.failure = R"(^FAILED \((failures|errors)=)",
-                                          .failed_test = R"(^(?:FAIL|ERROR): (\w+ \([\w.]+\)))"})](
+            failures =
+                summary.reader_of({.failure = R"(^FAILED \((failures|errors)=)",
+                                   .failed_test = R"(^(?:FAIL|ERROR): (\w+ \(\w+(?:\.[A-Za-z_]\w*)+\)))"})](
                const std::string& line) mutable {
       static const RE2 kMarks("[.sx]*s[.sx]*");
       static const RE2 kSkippedClass(R"(^(setUp(Class|Module) .* )?skipped ['"])");

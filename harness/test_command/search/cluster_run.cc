@@ -15,6 +15,16 @@ namespace wt::harness::launch {
 
 using namespace traffic;
 
+namespace {
+
+bool is_of_consumer(const ClientRequest& request) {
+  static const RE2 kPreparesRead("ListOffsets|OffsetFetch|JoinGroup|(Consumer|Share)GroupHeartbeat");
+  return (request.reads() && !request.commits()) || request.shares() ||
+         RE2::FullMatch(request.api, kPreparesRead);
+}
+
+}  // namespace
+
 ClusterRun::ClusterRun(const std::filesystem::path& files, std::size_t number)
     : recording(search::cluster_folder(files, number) + "/run.wtj"),
       moments_(read_file(files.string() + search::kMomentsFile)) {
@@ -101,10 +111,7 @@ std::string_view ClusterRun::moments_since_last_fault(const TestEnding& ending) 
 }
 
 bool ClusterRun::has_consumer_from(std::size_t request) const {
-  static const RE2 kPreparesRead("ListOffsets|OffsetFetch|JoinGroup|(Consumer|Share)GroupHeartbeat");
-  return std::ranges::any_of(std::span(history.requests).subspan(request), [](const ClientRequest& one) {
-    return (one.reads() && !one.commits()) || one.shares() || RE2::FullMatch(one.api, kPreparesRead);
-  });
+  return std::ranges::any_of(std::span(history.requests).subspan(request), &is_of_consumer);
 }
 
 bool ClusterRun::has_read_result(const TestEnding& ending) const {
@@ -119,13 +126,16 @@ bool ClusterRun::has_read_result(const TestEnding& ending) const {
          std::ranges::count(history.requests, "SUBSCRIBE", &ClientRequest::api) > 0;
 }
 
-bool ClusterRun::reads_after_refusal(const TestEnding& ending) const {
+bool ClusterRun::reads_after_refusal(const TestEnding& ending, bool has_waited) const {
   const auto refused = std::ranges::find_if(history.requests, [](const ClientRequest& one) {
     return one.hit && one.writes() && !one.error.empty();
   });
   if (refused == history.requests.end()) return false;
-  return moments_since_last_fault(ending).find(search::kRecordsMoment) != std::string_view::npos ||
-         has_consumer_from(static_cast<std::size_t>(refused - history.requests.begin()));
+  if (moments_since_last_fault(ending).find(search::kRecordsMoment) != std::string_view::npos) return true;
+  // A consumer that was there before goes on fetching, whatever the test does.
+  const bool had_consumer = std::any_of(history.requests.begin(), refused, &is_of_consumer);
+  return has_consumer_from(static_cast<std::size_t>(refused - history.requests.begin())) &&
+         (!had_consumer || has_waited);
 }
 
 }  // namespace wt::harness::launch

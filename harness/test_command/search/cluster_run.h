@@ -34,8 +34,9 @@ class ClusterRun {
   bool has_given_up() const;
   // Whether the test had begun to read its result when its failure arose, with no fault since.
   bool has_read_result(const TestEnding& ending) const;
-  // Whether a write was refused, and the test has gone on to read.
-  bool reads_after_refusal(const TestEnding& ending) const;
+  // Whether a write was refused, and the test has gone on to read. `has_waited` says that the test has taken
+  // longer than without faults.
+  bool reads_after_refusal(const TestEnding& ending, bool has_waited) const;
 
  private:
   std::string_view moments_since_last_fault(const TestEnding& ending) const;

@@ -13,6 +13,7 @@
 #include "harness/host/system/worker_pool.h"
 #include "harness/process/supervisor/problem.h"
 #include "harness/search/test_names.h"
+#include "harness/test_command/run_verdict.h"
 #include "harness/test_command/search/endings.h"
 #include "harness/test_command/search/test_runner.h"
 
@@ -57,6 +58,7 @@ class FaultSearch {
   void debug(const search::Plan& plan);
   void describe_coverage();
   void doubt_unjudged_tests();
+  void doubt_swallowed_errors();
 
   const TestRun& run_;
   search::Settings settings_;
@@ -139,9 +141,9 @@ void FaultSearch::learn_faults(const std::vector<const SuiteTest*>& tests) {
     settings_.tell(absl::StrCat(taken, " of ", counted(std::ssize(tests), "test"), " run alone"), true);
   }
   settings_.tell("", true);
-  if (taken < tests.size())
+  if (taken < tests.size() && !run_.allowed.contains(kAllowUntried))
     summary_.doubts.push_back(absl::StrCat(tests.size() - taken, " of ", counted(std::ssize(tests), "test"),
-                                           " had no run. Raise --time or --jobs."));
+                                           " had no run. Raise --time or --jobs, or see --allow untried."));
 }
 
 void FaultSearch::take_test(const SuiteTest& test, TestFaults faults) {
@@ -235,6 +237,20 @@ void FaultSearch::doubt_unjudged_tests() {
                               ": in each run no fault fired, or there was a note.");
 }
 
+void FaultSearch::doubt_swallowed_errors() {
+  std::set<std::string> tests;
+  for (const search::Outcome& outcome : summary_.outcomes) {
+    if (outcome.reads_after_refusal && outcome.verdict.known_defect.empty())
+      tests.insert(outcome.verdict.test.empty() ? "The command" : outcome.verdict.test);
+  }
+  if (tests.empty()) return;
+  summary_.doubts.push_back(
+      some_names(tests) +
+      " went on to read after a refused write, and then failed. Either the code has "
+      "swallowed the error, or the test does not check the delivery of its own input. To "
+      "leave such faults out, give --without refuse.");
+}
+
 std::optional<SearchError> FaultSearch::run() {
   using enum SearchError::Reason;
   if (settings_.is_interrupted()) return SearchError{interrupted, "Interrupted."};
@@ -246,13 +262,20 @@ std::optional<SearchError> FaultSearch::run() {
   if (suite_.needs_build_tool() && std::exchange(settings_.jobs, 1) > 1)
     warn("Each run starts the build tool, so there is only one job.");
   std::ranges::copy(suite_.disagreements(), back_inserter(summary_.doubts));
+  const bool has_skips = std::ranges::any_of(suite_.tests(), [](const SuiteTest& test) {
+    return test.reported != nullptr && test.reported->ending.counts().skipped > 0;
+  });
+  if (settings_.only.empty())
+    std::ranges::copy(doubts_beside_tests(run_, RunFacts::sum_in(run_.folder), has_skips),
+                      back_inserter(summary_.doubts));
   respell_options();
   learn_faults(choose_tests());
   if (settings_.is_interrupted()) return SearchError{interrupted, "Interrupted."};
   if (searched_.empty() && settings_.is_time_over()) return SearchError{never_ends, search::kNoTimeForFaults};
   if (searched_.empty()) {
-    summary_.doubts.emplace_back(
-        "No fault fired, because no test has passed with a request to a cluster that can have faults.");
+    (run_.allowed.contains(kAllowNoTest) ? summary_.classes : summary_.doubts)
+        .emplace_back(
+            "No fault fired, because no test has passed with a request to a cluster that can have faults.");
   } else {
     expand_names();
     search::Settings without_further_runs = settings_;  // The runner draws its own.
@@ -266,6 +289,7 @@ std::optional<SearchError> FaultSearch::run() {
   suite_.remove_files();
   describe_coverage();
   doubt_unjudged_tests();
+  doubt_swallowed_errors();
   if (settings_.is_interrupted()) return SearchError{interrupted, ""};
   if (fails_without_faults_ && std::ranges::none_of(summary_.findings, search::counts))
     return SearchError{fails_without_faults, ""};

@@ -64,9 +64,9 @@ void TestRunner::add(const SuiteTest& test, TestFaults faults, search::Catalogue
 }
 
 AloneRun TestRunner::run_with(const Target& target, const std::vector<Fault>& faults, std::uint64_t seed,
-                              Trunk* trunk, const std::string& debugger) const {
+                              Trunk* trunk, const std::string& debugger, bool times_exceptions) const {
   RunPlan plan;
-  plan.choice.times_exceptions = target.part.is_marked;
+  plan.choice.times_exceptions = target.part.is_marked || times_exceptions;
   plan.clusters =
       json::serialize(json::object{{"cluster", target.part.cluster}, {"window", target.part.window}});
   plan.faults = json::serialize(faults::to_json(faults));
@@ -123,8 +123,13 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
                         .sentence = job.trial.name(),
                         .cause = "the faults belonged to different tests or parts"}};
   if (!job.is_thorough && std::exchange(target_of_trunk_, index) != index) trunk_.end();
-  const AloneRun run = run_with(target, faults, run_.seed, job.is_thorough ? nullptr : &trunk_);
+  AloneRun run = run_with(target, faults, run_.seed, job.is_thorough ? nullptr : &trunk_);
   ClusterRun cluster(run.files, target.part.cluster);
+  // The test may have read only in its teardown. Timing exceptions is slow, so only this run pays for it.
+  if (run.ending.how == How::exception && !target.part.is_marked && cluster.has_read_result(run.ending)) {
+    run = run_with(target, faults, run_.seed, nullptr, "", /*times_exceptions=*/true);
+    cluster = ClusterRun(run.files, target.part.cluster);
+  }
   search::Trial fired;
   for (const auto& fault : cluster.fired) fired.faults.push_back(faults.at(fault.first));
   search::Outcome outcome{.verdict = judge_test(test, target.part, fired, run, cluster),
@@ -132,8 +137,10 @@ search::Outcome TestRunner::outcome_of(const search::Job& job) {
                           .place = place_of(run.ending)};
   oracle::Verdict& verdict = outcome.verdict;
   if (!oracle::is_failure(verdict.kind)) {
+    constexpr DurationNs kShortestWait_ns = 100 * kMillisecond_ns;
     outcome.reads_after_refusal =
-        fired.has({faults::Kind::refused}) && cluster.reads_after_refusal(run.ending);
+        fired.has({faults::Kind::refused}) && run.ending.has_failed() &&
+        cluster.reads_after_refusal(run.ending, run.duration_ns > target.part.duration_ns + kShortestWait_ns);
     return outcome;
   }
 

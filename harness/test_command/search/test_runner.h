@@ -29,7 +29,8 @@ class TestRunner final : public search::Runner {
     TestPart part;
   };
   AloneRun run_with(const Target& target, const std::vector<faults::Fault>& faults, std::uint64_t seed,
-                    Trunk* trunk = nullptr, const std::string& debugger = "") const;
+                    Trunk* trunk = nullptr, const std::string& debugger = "",
+                    bool times_exceptions = false) const;
   search::Outcome outcome_of(const search::Job& job);
   std::optional<std::uint64_t> seed_that_fails_alike(const Target& target, const std::string& cause) const;
 

@@ -38,11 +38,13 @@ oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const se
     lost.sentence += " " + loss;
     return lost;
   }
-  if (how == How::exception && !(part.is_marked && cluster.has_read_result(run.ending)))
+  const bool is_mild =
+      std::ranges::all_of(fired.faults, [](const faults::Fault& one) { return kMildFaults.has(one.kind); });
+  const bool has_read = cluster.has_read_result(run.ending);
+  if (how == How::exception && !(has_read && (part.is_marked || is_mild)))
     return verdict(surfaced, "an exception ended the test before any assertion had failed");
-  if (how == How::assertion && !part.is_marked) {
-    if (!std::ranges::all_of(fired.faults,
-                             [](const faults::Fault& one) { return kMildFaults.has(one.kind); }))
+  if ((how == How::assertion || how == How::exception) && !part.is_marked) {
+    if (!is_mild)
       return verdict(allowed,
                      "an assertion failed after a refusal, an eviction, fencing or a long delay. After "
                      "any_faults() that would be a finding");
@@ -52,8 +54,8 @@ oracle::Verdict judge_test(const SuiteTest& test, const TestPart& part, const se
                      "any_faults() that would be a finding");
     if (cluster.has_lost_bootstrap)
       return verdict(allowed, "an assertion failed after the only bootstrap broker had crashed");
-    // Go has no exceptions. A test that waits in vain has not been told of the error.
-    if (test.program != nullptr && !test.program->framework->traits.has_exceptions &&
+    // Go has no exceptions. A test that reads its result or waits in vain has not been told of the error.
+    if (test.program != nullptr && !test.program->framework->traits.has_exceptions && !has_read &&
         cluster.has_given_up() && run.duration_ns < part.duration_ns + kSecond_ns)
       return verdict(surfaced,
                      "a Go test failed without delay after an error that its client does not retry. After "

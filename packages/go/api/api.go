@@ -652,6 +652,14 @@ func (client *Client) GetWarnings() (WarningList, error) {
 	return response, err
 }
 
+// GetTestResult says whether a test fails at its end: for a violated invariant, a warning that is an error,
+// or a rule with a count that never fired.
+func (client *Client) GetTestResult(request GetTestResultRequest) (TestResult, error) {
+	var response TestResult
+	err := client.call("get_test_result", request, &response)
+	return response, err
+}
+
 // GetIncidents lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals
 // since the last reset.
 func (client *Client) GetIncidents(request GetIncidentsRequest) (IncidentList, error) {
@@ -771,6 +779,11 @@ func (client *Client) KeepRecording(request KeepRecordingRequest) (KeptRecording
 	var response KeptRecording
 	err := client.call("keep_recording", request, &response)
 	return response, err
+}
+
+// CheckOptions fails unless the cluster has these options. A fixture calls it when it attaches.
+func (client *Client) CheckOptions(request CheckOptionsRequest) error {
+	return client.call("check_options", request, nil)
 }
 
 type NewHeader struct {
@@ -1459,6 +1472,9 @@ type AddRuleRequest struct {
 	// Whether `kill_client` and `pause_client` start another instance of the client's process. The default is
 	// false.
 	Restart bool `json:"restart,omitempty"`
+
+	// Whether a test may pass although the rule never fires. The default is false.
+	MayStayUnused bool `json:"may_stay_unused,omitempty"`
 }
 
 type GetRuleRequest struct {
@@ -1582,7 +1598,7 @@ type GetRequestsRequest struct {
 	// Only requests with a higher `number`. The default is 0.
 	After *int64 `json:"after,omitempty"`
 
-	// The greatest number of requests to return. The default is 10000.
+	// The greatest number of requests to return. The default is 1000000.
 	Limit *int64 `json:"limit,omitempty"`
 }
 
@@ -1915,17 +1931,28 @@ type RunProgramRequest struct {
 	Operations []json.RawMessage `json:"operations"`
 }
 
+type GetTestResultRequest struct {
+	// The ids of the rules that the test has added.
+	Rules []int64 `json:"rules,omitempty"`
+
+	// The value of `failures` before the test. The default is 0.
+	KnownFailures *int64 `json:"known_failures,omitempty"`
+}
+
 type GetIncidentsRequest struct {
 	// Only incidents of this kind. It is one of storage_fence, leader_epoch_fence, producer_fence,
 	// generation_fence, static_member_fence, pulsar_producer_fence, leader_change, transaction_commit,
 	// transaction_abort, loss, fault, refusal.
 	Kind *string `json:"kind,omitempty"`
 
-	// Only incidents of this topic.
+	// Only incidents of this topic, or of a transaction that has written to it.
 	Topic *string `json:"topic,omitempty"`
 
 	// Only incidents of this client.
 	ClientID *string `json:"client_id,omitempty"`
+
+	// Whether a list that lacks older incidents is returned, instead of an error. The default is false.
+	Partial bool `json:"partial,omitempty"`
 }
 
 type GetDeliveriesRequest struct {
@@ -1934,6 +1961,9 @@ type GetDeliveriesRequest struct {
 
 	// Only this topic.
 	Topic *string `json:"topic,omitempty"`
+
+	// Whether an account that lacks older entries is returned, instead of an error. The default is false.
+	Partial bool `json:"partial,omitempty"`
 }
 
 type GetAclsRequest struct {
@@ -2158,6 +2188,11 @@ type GetLiveViewRequest struct {
 type KeepRecordingRequest struct {
 	// The name of the test, whose letters and digits go into the name of the file. The default is .
 	Name *string `json:"name,omitempty"`
+}
+
+type CheckOptionsRequest struct {
+	// Arguments of `wavetank serve`, such as `--brokers` and `1`.
+	Arguments []string `json:"arguments,omitempty"`
 }
 
 type TopicSummary struct {
@@ -2915,7 +2950,7 @@ type TransactionState struct {
 }
 
 type TransactionList struct {
-	// All transactional ids whose coordinator is up.
+	// All transactional ids.
 	Transactions []TransactionState `json:"transactions"`
 }
 
@@ -3126,7 +3161,7 @@ type AddedRule struct {
 	// The id of the rule.
 	Rule int64 `json:"rule"`
 
-	// It is present when the rule is accepted although it can never act.
+	// Why the rule can never act. Only a recording of 0.9.0 or earlier can have such a rule.
 	Warning *string `json:"warning,omitempty"`
 }
 
@@ -3197,7 +3232,7 @@ type RequestList struct {
 	// The matching requests, oldest first.
 	Requests []LoggedRequest `json:"requests"`
 
-	// How many requests the log has dropped because it was full.
+	// How many requests the log has dropped because it was full. They all precede `after`.
 	Dropped int64 `json:"dropped"`
 
 	// It is present when more requests match. Pass it as `after` to get them.
@@ -3410,11 +3445,22 @@ type WarningList struct {
 	// The warnings in the order of their first occurrence.
 	Warnings []WarningState `json:"warnings"`
 
-	// In strict mode, how often a warning could not be refused. Any such warning fails the run.
+	// How often a warning was an error that could not be refused. Any such warning fails the run.
 	Failures int64 `json:"failures"`
 
 	// The error that the latest of those has become.
 	LastFailure *string `json:"last_failure,omitempty"`
+}
+
+type TestResult struct {
+	// Why the test fails. It is absent if the test may pass.
+	Problem *string `json:"problem,omitempty"`
+
+	// How often a warning was an error that could not be refused.
+	Failures int64 `json:"failures"`
+
+	// Whether a violated invariant has ended the run.
+	HasDied bool `json:"has_died"`
 }
 
 type IncidentState struct {
@@ -3473,7 +3519,7 @@ type IncidentList struct {
 	// The matching incidents, in the order of their first occurrences.
 	Incidents []IncidentState `json:"incidents"`
 
-	// How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.
+	// With `partial`, how many older incidents of the kinds asked for were dropped.
 	Dropped int64 `json:"dropped"`
 }
 
@@ -3573,7 +3619,7 @@ type DeliveryAccount struct {
 	// For each reader and topic, at most one example of a key that went to several consumers or partitions.
 	SplitKeys []SplitKey `json:"split_keys"`
 
-	// How many entries of any reader were dropped, because the account keeps 10,000.
+	// With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.
 	Dropped int64 `json:"dropped"`
 }
 

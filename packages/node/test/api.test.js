@@ -63,7 +63,7 @@ test('the log can be replicated', withWavetank({topics: ['orders:1:3'], logKind:
 
 test('a warning fails a strict test', async () => {
   await assert.rejects(withWavetank({strict: true}, async tank => {
-    await tank.on('metadata.session').observe();
+    await tank.api.load({data: JSON.stringify({topic: '_schemas', value: 'x'})});
     assert.equal((await tank.warnings()).length, 1);
   }), /Strict mode makes this an error/);
 });

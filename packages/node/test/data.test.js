@@ -18,11 +18,11 @@ test('64-bit integers are written and decoded exactly', withWavetank({topics: ['
   assert.deepEqual((await tank.records('orders'))[0].decoded, value);
 }));
 
-test('a large integer is a number unless the test wants BigInts', withWavetank({topics: ['events']}, async tank => {
+test('a large integer is a BigInt unless the test wants numbers', withWavetank({topics: ['events']}, async tank => {
   await tank.api.load({data: JSON.stringify({subject: 'events-value', version: 1, id: 1, schema: '"long"'})});
   await tank.write('events', 2 ** 60, {subject: 'events-value'});
-  assert.equal(typeof (await tank.records('events'))[0].decoded, 'number');
-  assert.equal(typeof (await tank.records('events', {bigints: true}))[0].decoded, 'bigint');
+  assert.equal(typeof (await tank.records('events'))[0].decoded, 'bigint');
+  assert.equal(typeof (await tank.records('events', {bigints: false}))[0].decoded, 'number');
 }));
 
 test('a dump of several parts starts another cluster', withWavetank({topics: ['orders', 'other']}, async tank => {

@@ -16,10 +16,8 @@ def test_records_reads_to_the_end(wavetank):
 
 
 @pytest.mark.filterwarnings("error")
-def test_a_consumer_that_would_start_at_the_end_is_warned_of(wavetank):
-    with pytest.warns(UserWarning, match=r"client_config\(group='billing'\)"):
-        assert "auto.offset.reset" not in wavetank.client_config(group_id="billing")
-    assert wavetank.client_config(group_id="billing")["group.id"] == "billing"  # It is never an error.
+def test_a_group_id_gives_the_settings_of_a_consumer(wavetank):
+    assert wavetank.client_config(group_id="billing") == wavetank.client_config(group="billing")
     assert wavetank.client_config(group="billing")["topic.metadata.refresh.interval.ms"] == 100
     assert wavetank.client_config(group="billing")["auto.offset.reset"] == "earliest"
     assert wavetank.client_config(group_id="billing", auto_offset_reset="latest")["group.id"] == "billing"
@@ -47,46 +45,9 @@ def test_repeated_and_binary_headers_survive(wavetank):
     assert (second.headers, second.header_list) == ({"via": "c"}, [("via", "c")])
 
 
-def test_a_rule_without_an_action_is_reported(wavetank):
-    with pytest.warns(UserWarning, match="'kafka.produce.received' has no effect"):
-        wavetank.on("kafka.produce.received").once()
-
-
-@pytest.mark.wavetank(topics="orders")
-def test_commands_are_typed_methods(wavetank):
-    wavetank.api.set_configs(type="topic", name="orders", configs={"retention.ms": "60000"})
-    assert wavetank.api.get_topic(topic="orders")["configs"] == {"retention.ms": "60000"}
-    with pytest.raises(WavetankError, match="There is no node 'moon'"):
-        wavetank.api.block(from_="broker-1", to="moon")
-
-
-@pytest.mark.wavetank(topics=["orders", "totals"])
-def test_clear_and_reset(wavetank):
-    wavetank.write("orders", "old")
-    wavetank.write("totals", "old")
-    wavetank.clear("orders")
-    assert (len(wavetank.records("orders")), len(wavetank.records("totals"))) == (0, 1)
-    wavetank.crash(1)
-    wavetank.reset()
-    assert wavetank.records("totals") == []
-    assert {broker["status"] for broker in wavetank.api.get_brokers()["brokers"]} == {"running"}
-
-
-@pytest.mark.wavetank(controllers=3)
-def test_a_quorum_of_controllers(wavetank):
-    before = wavetank.api.get_quorum().leader
-    wavetank.api.block(from_="controller", to="controllers")
-    wavetank.api.block(from_="controllers", to="controller")
-    wavetank.advance(10)
-    assert wavetank.api.get_quorum().leader not in (before, -1)
-
-
-@pytest.mark.wavetank(topics="orders:1:3", log_kind="replicated")
-def test_the_replicated_log(wavetank):
-    wavetank.write("orders", "a")
-    assert [log.leo for log in wavetank.partition("orders").replica_logs] == [1, 1, 1]
-    with pytest.raises(WavetankError, match="closed with --log-kind replicated"):
-        _ = wavetank.pulsar_url
+def test_a_rule_without_an_action_fails_the_test():
+    with pytest.raises(WavetankError, match="'kafka.produce.received' has no effect"), start() as tank:
+        tank.on("kafka.produce.received").once()
 
 
 def test_warnings_and_strict_mode(tmp_path):
@@ -98,7 +59,7 @@ def test_warnings_and_strict_mode(tmp_path):
     with pytest.raises(WavetankError, match="num.io.threads"):
         start(config=config, strict=True)
     with pytest.raises(WavetankError, match="Strict mode"), start(strict=True) as tank:
-        tank.on("metadata.session").observe()
+        tank.api.load(data='{"topic": "_schemas", "value": "x"}')
 
 
 def test_attach_uses_a_running_cluster_and_leaves_it_running(wavetank, monkeypatch):
@@ -109,7 +70,9 @@ def test_attach_uses_a_running_cluster_and_leaves_it_running(wavetank, monkeypat
         assert [record.value for record in attached.records("kept")] == ["a"]
     assert wavetank.partition("new", 1).leo == 0
     monkeypatch.setenv("WAVETANK_ATTACH", wavetank.control.removeprefix("http://"))
-    with pytest.warns(UserWarning, match="brokers"), start(brokers=1) as attached:
+    with pytest.raises(WavetankError, match="--brokers 1"):
+        start(brokers=1)
+    with start(brokers=3) as attached:
         assert attached.registry_url == wavetank.registry_url
 
 

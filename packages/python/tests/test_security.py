@@ -38,7 +38,7 @@ def test_client_config_is_enough(arguments: list[str]) -> None:
 def test_an_attached_fixture_takes_the_user_from_its_arguments(monkeypatch: pytest.MonkeyPatch) -> None:
     with start(brokers=1, topics="orders", arguments=SASL_SSL) as tank:
         monkeypatch.setenv("WAVETANK_ATTACH", tank.control)
-        with pytest.warns(UserWarning, match="arguments"), start(arguments=SASL_SSL) as attached:
+        with start(arguments=SASL_SSL) as attached:
             send(attached)
 
 

@@ -24,7 +24,7 @@ def test_another_system_gets_the_module_and_a_complete_recording(on_macos, tmp_p
 
 def test_the_error_without_node_says_what_to_install(on_macos, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(WavetankError, match="Install Node 18 or later"):
+    with pytest.raises(WavetankError, match="Install Node 26 or later"):
         start()
 
 

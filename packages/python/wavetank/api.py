@@ -3,195 +3,180 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypedDict, cast
+from typing import Any, NotRequired, TypedDict, cast
 
 
-class _NewHeaderRequired(TypedDict):
+class NewHeader(TypedDict):
     # The name.
     name: str
-
-
-class NewHeader(_NewHeaderRequired, total=False):
     # The value, which is stored like a record's. Without it, the value is null.
-    value: Any
+    value: NotRequired[Any]
     # The value as bytes, in base64.
-    value_base64: str
+    value_base64: NotRequired[str]
 
 
-class SchemaChoice(TypedDict, total=False):
+class SchemaChoice(TypedDict):
     # The subject. Without it, the subject is TOPIC-value or TOPIC-key.
-    subject: str
+    subject: NotRequired[str]
     # The version. Without it, the latest one is used.
-    version: int
+    version: NotRequired[int]
     # The name of a Protobuf message. Without it, the first one is used.
-    message: str
+    message: NotRequired[str]
 
 
-class NewRecord(TypedDict, total=False):
+class NewRecord(TypedDict):
     # The key. A JSON value that is not a string is stored as its JSON text.
-    key: Any
+    key: NotRequired[Any]
     # The value, which is stored like the key. Without it, the record is a tombstone.
-    value: Any
+    value: NotRequired[Any]
     # The partition. Without it, the key chooses one as in Kafka's Java producer, and records without a key
     # take turns.
-    partition: int
+    partition: NotRequired[int]
     # The headers, by name.
-    headers: dict[str, Any]
+    headers: NotRequired[dict[str, Any]]
     # The timestamp. Without it, the record gets the virtual time.
-    timestamp_ms: int
+    timestamp_ms: NotRequired[int]
     # The key as bytes, in base64.
-    key_base64: str
+    key_base64: NotRequired[str]
     # The value as bytes, in base64.
-    value_base64: str
+    value_base64: NotRequired[str]
     # The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
-    header_list: list[NewHeader]
+    header_list: NotRequired[list[NewHeader]]
     # The value as JSON text, which is encoded with a schema of the Kafka schema registry.
-    value_json: Any
+    value_json: NotRequired[Any]
     # The same for the key.
-    key_json: Any
+    key_json: NotRequired[Any]
     # The schema for `value_json`.
-    schema: SchemaChoice
+    schema: NotRequired[SchemaChoice]
     # The schema for `key_json`.
-    key_schema: SchemaChoice
+    key_schema: NotRequired[SchemaChoice]
 
 
-class _RuleStepRequired(TypedDict):
+class RuleStep(TypedDict):
     # The action.
     action: str
-
-
-class RuleStep(_RuleStepRequired, total=False):
     # The error code of the action. The default is 0.
-    error_code: int
+    error_code: NotRequired[int]
     # The delay before the action. The default is 0.
-    delay_us: int
+    delay_us: NotRequired[int]
 
 
-class KafkaProducer(TypedDict, total=False):
+class KafkaProducer(TypedDict):
     # As `enable.idempotence`. The default is true.
-    idempotent: bool
+    idempotent: NotRequired[bool]
     # As `acks`. The value `leader` stands for 1. It is one of all, leader. The default is all.
-    acks: str
+    acks: NotRequired[str]
     # As `transactional.id`.
-    transactional_id: str
+    transactional_id: NotRequired[str]
     # As `transaction.timeout.ms`. The default is 60000.
-    transaction_timeout_ms: int
+    transaction_timeout_ms: NotRequired[int]
     # As `request.timeout.ms`. The default is 30000.
-    request_timeout_ms: int
+    request_timeout_ms: NotRequired[int]
     # As `delivery.timeout.ms`. The default is 120000.
-    delivery_timeout_ms: int
+    delivery_timeout_ms: NotRequired[int]
     # As `compression.type`. It is one of none, gzip, snappy, lz4, zstd.
-    compression: str
+    compression: NotRequired[str]
 
 
-class KafkaConsumer(TypedDict, total=False):
+class KafkaConsumer(TypedDict):
     # As `group.id`.
-    group: str
+    group: NotRequired[str]
     # The topics to subscribe to. Without them, each `poll` names its partition.
-    topics: list[str]
+    topics: NotRequired[list[str]]
     # As `group.instance.id`.
-    instance_id: str
+    instance_id: NotRequired[str]
     # As `client.rack`.
-    rack: str
+    rack: NotRequired[str]
     # As `group.protocol`. With `streams`, each partition is a stateless task. It is one of classic, consumer,
     # streams. The default is classic.
-    protocol: str
+    protocol: NotRequired[str]
     # As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted.
-    isolation: str
+    isolation: NotRequired[str]
     # As `auto.offset.reset`. It is one of earliest, latest, none. The default is earliest.
-    auto_offset_reset: str
+    auto_offset_reset: NotRequired[str]
     # As `session.timeout.ms`. The default is 45000.
-    session_timeout_ms: int
+    session_timeout_ms: NotRequired[int]
     # As `request.timeout.ms`. The default is 30000.
-    request_timeout_ms: int
+    request_timeout_ms: NotRequired[int]
 
 
 class Nothing(TypedDict):
     pass
 
 
-class PulsarSchema(TypedDict, total=False):
+class PulsarSchema(TypedDict):
     # The type of the schema. It is one of NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32,
     # INT64, FLOAT, DOUBLE, DATE, TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME,
     # LOCAL_DATE_TIME, PROTOBUF_NATIVE, AUTO_CONSUME, EXTERNAL. The default is AVRO.
-    type: str
+    type: NotRequired[str]
     # The definition, which primitive types do not have. The default is .
-    definition: str
+    definition: NotRequired[str]
 
 
-class _PulsarProducerRequired(TypedDict):
+class PulsarProducer(TypedDict):
     # The client's only topic.
     topic: str
-
-
-class PulsarProducer(_PulsarProducerRequired, total=False):
     # The access mode. It is one of Shared, Exclusive, WaitForExclusive, ExclusiveWithFencing. The default is
     # Shared.
-    access_mode: str
+    access_mode: NotRequired[str]
     # The send timeout; 0 means none. The default is 30000.
-    send_timeout_ms: int
+    send_timeout_ms: NotRequired[int]
     # How long the client tries an operation. The default is 30000.
-    operation_timeout_ms: int
+    operation_timeout_ms: NotRequired[int]
     # The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
     # read.
-    schema: PulsarSchema
+    schema: NotRequired[PulsarSchema]
     # The transaction timeout. With it, the client can begin, commit and abort transactions.
-    transaction_timeout_ms: int
+    transaction_timeout_ms: NotRequired[int]
     # The compression type. It is one of none, zstd.
-    compression: str
+    compression: NotRequired[str]
 
 
-class _PulsarConsumerRequired(TypedDict):
+class PulsarConsumer(TypedDict):
     # The client's only topic.
     topic: str
     # The name of the subscription.
     subscription: str
-
-
-class PulsarConsumer(_PulsarConsumerRequired, total=False):
     # The subscription type. It is one of Exclusive, Shared, Failover, Key_Shared. The default is Exclusive.
-    type: str
+    type: NotRequired[str]
     # Where a new subscription starts. It is one of latest, earliest. The default is earliest.
-    initial_position: str
+    initial_position: NotRequired[str]
     # The permits for each partition. The default is 1000.
-    receiver_queue_size: int
+    receiver_queue_size: NotRequired[int]
     # How long the client tries an operation. The default is 30000.
-    operation_timeout_ms: int
+    operation_timeout_ms: NotRequired[int]
     # The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
     # read.
-    schema: PulsarSchema
+    schema: NotRequired[PulsarSchema]
     # The transaction timeout. With it, the client can begin, commit and abort transactions.
-    transaction_timeout_ms: int
+    transaction_timeout_ms: NotRequired[int]
     # Whether it reads the compacted copy of the topic, which shared subscriptions cannot. The default is
     # false.
-    read_compacted: bool
+    read_compacted: NotRequired[bool]
 
 
-class _KafkaShareConsumerRequired(TypedDict):
+class KafkaShareConsumer(TypedDict):
     # As `group.id`.
     group: str
     # The topics to subscribe to.
     topics: list[str]
-
-
-class KafkaShareConsumer(_KafkaShareConsumerRequired, total=False):
     # The consumer sets its group's `share.auto.offset.reset` to this. It is one of earliest, latest. The
     # default is earliest.
-    auto_offset_reset: str
+    auto_offset_reset: NotRequired[str]
     # The consumer sets its group's `share.isolation.level` to this. It is one of read_uncommitted,
     # read_committed. The default is read_uncommitted.
-    isolation: str
+    isolation: NotRequired[str]
     # How many records one fetch asks for. The default is 500.
-    max_poll_records: int
+    max_poll_records: NotRequired[int]
     # As `request.timeout.ms`. The default is 30000.
-    request_timeout_ms: int
+    request_timeout_ms: NotRequired[int]
 
 
-class PulsarConnection(TypedDict, total=False):
+class PulsarConnection(TypedDict):
     # The connection goes to the owner of this topic or partition.
-    topic: str
+    topic: NotRequired[str]
     # The connection goes to this broker instead.
-    broker: int
+    broker: NotRequired[int]
 
 
 class TopicSummary(TypedDict):
@@ -208,15 +193,15 @@ class TopicList(TypedDict):
     topics: list[TopicSummary]
 
 
-class CreatedTopic(TypedDict, total=False):
+class CreatedTopic(TypedDict):
     # The name as Kafka shows it. All fields are absent when a client created the topic.
-    name: str
+    name: NotRequired[str]
     # The id of the topic.
-    topic_id: str
+    topic_id: NotRequired[str]
     # The number of partitions.
-    partitions: int
+    partitions: NotRequired[int]
     # The number of replicas.
-    replication_factor: int
+    replication_factor: NotRequired[int]
 
 
 class ReplicaState(TypedDict):
@@ -295,70 +280,61 @@ class WrittenRecords(TypedDict):
     records: list[RecordPosition]
 
 
-class _RecordSchemaRequired(TypedDict):
+class RecordSchema(TypedDict):
     # The registry that has the schema. It is one of kafka, pulsar.
     registry: str
     # The type of the schema, such as AVRO.
     type: str
     # The version in its subject, or in its Pulsar topic.
     version: int
-
-
-class RecordSchema(_RecordSchemaRequired, total=False):
     # The id in the Kafka schema registry.
-    id: int
+    id: NotRequired[int]
     # The subject that is named after the topic, or else the first one that has the schema.
-    subject: str
+    subject: NotRequired[str]
     # The full name of a decoded Protobuf message of the Kafka schema registry.
-    message: str
+    message: NotRequired[str]
 
 
-class _StoredHeaderRequired(TypedDict):
+class StoredHeader(TypedDict):
     # The name.
     name: str
-
-
-class StoredHeader(_StoredHeaderRequired, total=False):
     # The value, if it is UTF-8 or null.
-    value: str | None
+    value: NotRequired[str | None]
     # Any other value, in base64.
-    value_base64: str
+    value_base64: NotRequired[str]
 
 
-class _StoredRecordRequired(TypedDict):
+class StoredRecord(TypedDict):
     # The index of the partition.
     partition: int
     # The offset.
     offset: int
     # The timestamp.
     timestamp_ms: int
-
-
-class StoredRecord(_StoredRecordRequired, total=False):
     # The key, if it is UTF-8 or null.
-    key: str | None
+    key: NotRequired[str | None]
     # Any other key, in base64.
-    key_base64: str
+    key_base64: NotRequired[str]
     # The value, if it is UTF-8 or null.
-    value: str | None
+    value: NotRequired[str | None]
     # Any other value, in base64.
-    value_base64: str
+    value_base64: NotRequired[str]
     # The last header of each name. One that is not UTF-8 is in base64, and its name ends in `_base64`.
-    headers: dict[str, str | None]
+    headers: NotRequired[dict[str, str | None]]
     # The schema of the value, if the record names one that a registry has.
-    schema: RecordSchema
+    schema: NotRequired[RecordSchema]
     # The same for the key.
-    key_schema: RecordSchema
+    key_schema: NotRequired[RecordSchema]
     # All headers in their order, under their own names.
-    header_list: list[StoredHeader]
+    header_list: NotRequired[list[StoredHeader]]
     # The value as JSON text, if it was decoded with its schema.
-    value_json: str
+    value_json: NotRequired[str]
     # The same for the key.
-    key_json: str
+    key_json: NotRequired[str]
     # The reason, if the value should have a schema and does not decode.
-    value_error: str
+    value_error: NotRequired[str]
     # The same for the key.
-    key_error: str
+    key_error: NotRequired[str]
 
 
 class Continuation(TypedDict):
@@ -368,31 +344,25 @@ class Continuation(TypedDict):
     offset: int
 
 
-class _RecordPageRequired(TypedDict):
+class RecordPage(TypedDict):
     # The records, by partition and offset.
     records: list[StoredRecord]
-
-
-class RecordPage(_RecordPageRequired, total=False):
     # The partitions in which reading stopped early, at `limit` records, after 8 MiB, or after 64 MiB of
     # decoded JSON in all partitions.
-    more: list[Continuation]
+    more: NotRequired[list[Continuation]]
 
 
-class _BrokerStateRequired(TypedDict):
+class BrokerState(TypedDict):
     # The id of the broker.
     id: int
     # The status of its process. It is one of running, paused, down.
     status: str
     # Whether the controller has fenced the broker.
     fenced: bool
+    # The host and port that it has registered for Kafka clients.
+    address: NotRequired[str]
     # Whether the broker runs and accepts connections.
     serving: bool
-
-
-class BrokerState(_BrokerStateRequired, total=False):
-    # The host and port that it has registered for Kafka clients.
-    address: str
 
 
 class BrokerList(TypedDict):
@@ -418,7 +388,7 @@ class ControllerState(TypedDict):
     high_watermark: int
 
 
-class _QuorumStateRequired(TypedDict):
+class QuorumState(TypedDict):
     # The id of the active controller, or -1.
     leader: int
     # The epoch of the latest active controller.
@@ -427,11 +397,8 @@ class _QuorumStateRequired(TypedDict):
     high_watermark: int
     # All controllers, by id.
     controllers: list[ControllerState]
-
-
-class QuorumState(_QuorumStateRequired, total=False):
     # The addresses of the controllers, separated by commas. It is absent unless they have ports.
-    bootstrap_controllers: str
+    bootstrap_controllers: NotRequired[str]
 
 
 class BarrierState(TypedDict):
@@ -444,18 +411,15 @@ class BarrierState(TypedDict):
     reason: str
 
 
-class _StoreStateRequired(TypedDict):
+class StoreState(TypedDict):
     # The name of its node.
     name: str
     # Only a bookie can be down. It is one of running, down.
     status: str
     # The number of its keys, objects or entries.
     keys: int
-
-
-class StoreState(_StoreStateRequired, total=False):
     # The size of its objects or entries. The metadata store has none.
-    bytes: int
+    bytes: NotRequired[int]
 
 
 class OtherStream(TypedDict):
@@ -527,7 +491,7 @@ class CommitState(TypedDict):
     stores: list[str]
 
 
-class _PartitionStorageRequired(TypedDict):
+class PartitionStorage(TypedDict):
     # Why the partition cannot be opened. It is empty if nothing is known.
     problem: str
     # The id of the stream in the binding. It is 0 without a binding.
@@ -570,11 +534,8 @@ class _PartitionStorageRequired(TypedDict):
     subscriptions: list[str]
     # A page of the commits that are neither trimmed nor compacted.
     commits: list[CommitState]
-
-
-class PartitionStorage(_PartitionStorageRequired, total=False):
     # The value of `from` for the next page. It is absent on the last one.
-    next_from: int
+    next_from: NotRequired[int]
 
 
 class MovedLeader(TypedDict):
@@ -664,25 +625,22 @@ class TopicPartition(TypedDict):
     partition: int
 
 
-class _GroupMemberRequired(TypedDict):
+class GroupMember(TypedDict):
     # The member id.
     member_id: str
+    # The group instance id of a static member.
+    instance_id: NotRequired[str]
     # The client id.
     client_id: str
     # The partitions that are assigned to the member.
     partitions: list[TopicPartition]
-
-
-class GroupMember(_GroupMemberRequired, total=False):
-    # The group instance id of a static member.
-    instance_id: str
     # The active tasks of a member of a streams group, such as `0_3`.
-    active_tasks: list[str]
+    active_tasks: NotRequired[list[str]]
     # The standby tasks of a member of a streams group.
-    standby_tasks: list[str]
+    standby_tasks: NotRequired[list[str]]
 
 
-class _CommittedOffsetRequired(TypedDict):
+class CommittedOffset(TypedDict):
     # The name of the topic.
     topic: str
     # The index of the partition.
@@ -691,16 +649,13 @@ class _CommittedOffsetRequired(TypedDict):
     offset: int
     # The metadata of the commit.
     metadata: str
-
-
-class CommittedOffset(_CommittedOffsetRequired, total=False):
     # The distance to the high watermark. It is absent while the partition has no leader.
-    lag: int
+    lag: NotRequired[int]
     # The client id of the member to which the partition is assigned.
-    owner: str
+    owner: NotRequired[str]
 
 
-class _GroupStateRequired(TypedDict):
+class GroupState(TypedDict):
     # The id of the group.
     group: str
     # The rebalance protocol, which is `classic`, `consumer`, `share` or `streams`.
@@ -713,16 +668,13 @@ class _GroupStateRequired(TypedDict):
     coordinator: int
     # The members.
     members: list[GroupMember]
+    # The total lag. It is absent while an assigned partition has records and no committed offset.
+    lag: NotRequired[int]
     # The committed offsets.
     offsets: list[CommittedOffset]
 
 
-class GroupState(_GroupStateRequired, total=False):
-    # The total lag. It is absent while an assigned partition has records and no committed offset.
-    lag: int
-
-
-class _ShareRangeRequired(TypedDict):
+class ShareRange(TypedDict):
     # The first offset.
     first_offset: int
     # The last offset.
@@ -731,18 +683,15 @@ class _ShareRangeRequired(TypedDict):
     state: str
     # How often the records were delivered.
     delivery_count: int
-
-
-class ShareRange(_ShareRangeRequired, total=False):
     # The member that holds the lock.
-    member_id: str
+    member_id: NotRequired[str]
     # The client id of that member, while it is in the group.
-    client_id: str
+    client_id: NotRequired[str]
     # The virtual time until the lock expires.
-    lock_expires_in_ms: int
+    lock_expires_in_ms: NotRequired[int]
 
 
-class _SharePartitionStateRequired(TypedDict):
+class SharePartitionState(TypedDict):
     # The name of the topic.
     topic: str
     # The index of the partition.
@@ -753,6 +702,9 @@ class _SharePartitionStateRequired(TypedDict):
     state_partition: int
     # Every record below this offset is finished. It is -1 before the first fetch.
     start_offset: int
+    # The number of records that are not finished. It is absent while a partition has no leader, no share
+    # coordinator or no start offset.
+    lag: NotRequired[int]
     # The number of locked records.
     acquired: int
     # The number of records that await another delivery.
@@ -761,27 +713,18 @@ class _SharePartitionStateRequired(TypedDict):
     ranges: list[ShareRange]
 
 
-class SharePartitionState(_SharePartitionStateRequired, total=False):
-    # The number of records that are not finished. It is absent while a partition has no leader, no share
-    # coordinator or no start offset.
-    lag: int
-
-
-class _ShareGroupStateRequired(TypedDict):
+class ShareGroupState(TypedDict):
     # The number of members.
     members: int
+    # The number of records that are not finished. It is absent while a partition has no leader, no share
+    # coordinator or no start offset.
+    lag: NotRequired[int]
     # The number of locked records.
     acquired: int
     # The number of records that await another delivery.
     available: int
     # The partitions whose share coordinator is up.
     partitions: list[SharePartitionState]
-
-
-class ShareGroupState(_ShareGroupStateRequired, total=False):
-    # The number of records that are not finished. It is absent while a partition has no leader, no share
-    # coordinator or no start offset.
-    lag: int
 
 
 class TransactionPartition(TypedDict):
@@ -793,7 +736,7 @@ class TransactionPartition(TypedDict):
     ended: bool
 
 
-class _TransactionStateRequired(TypedDict):
+class TransactionState(TypedDict):
     # The transactional id.
     transactional_id: str
     # The state as Kafka's tools name it, such as `Ongoing`, or as Pulsar's do, such as `OPEN`.
@@ -806,17 +749,14 @@ class _TransactionStateRequired(TypedDict):
     epoch: int
     # The transaction timeout.
     timeout_ms: int
+    # The time until an open transaction times out.
+    left_ms: NotRequired[int]
     # The partitions in the transaction.
     partitions: list[TransactionPartition]
 
 
-class TransactionState(_TransactionStateRequired, total=False):
-    # The time until an open transaction times out.
-    left_ms: int
-
-
 class TransactionList(TypedDict):
-    # All transactional ids whose coordinator is up.
+    # All transactional ids.
     transactions: list[TransactionState]
 
 
@@ -829,13 +769,20 @@ class SubscriptionConsumer(TypedDict):
     unacked: int
 
 
-class _SubscriptionStateRequired(TypedDict):
+class SubscriptionState(TypedDict):
     # The name of the subscription.
     subscription: str
+    # The index of the partition. It is absent when the state covers all partitions.
+    partition: NotRequired[int]
     # The subscription type, or `None` without consumers.
     type: str
     # Whether the subscription outlives its consumers.
     durable: bool
+    # The first entry of the partition that is not acknowledged.
+    next_unacked: NotRequired[int]
+    # The number of unacknowledged entries, where a batch is one entry. The total is absent while a partition
+    # has no leader.
+    backlog: NotRequired[int]
     # The number of messages that are delivered and not acknowledged.
     unacked: int
     # The number of messages that wait for their delivery time.
@@ -844,16 +791,6 @@ class _SubscriptionStateRequired(TypedDict):
     consumers: list[SubscriptionConsumer]
     # The name of the topic.
     topic: str
-
-
-class SubscriptionState(_SubscriptionStateRequired, total=False):
-    # The index of the partition. It is absent when the state covers all partitions.
-    partition: int
-    # The first entry of the partition that is not acknowledged.
-    next_unacked: int
-    # The number of unacknowledged entries, where a batch is one entry. The total is absent while a partition
-    # has no leader.
-    backlog: int
 
 
 class SubscriptionList(TypedDict):
@@ -919,7 +856,7 @@ class FaultPointList(TypedDict):
     pulsar_errors: list[str]
 
 
-class _RuleStateRequired(TypedDict):
+class RuleState(TypedDict):
     # The id of the rule.
     rule: int
     # The fault point.
@@ -932,47 +869,44 @@ class _RuleStateRequired(TypedDict):
     hits: int
     # How many requests or steps the rule holds now.
     holding: int
+    # How many hits remain. It is absent for a rule that always acts.
+    left: NotRequired[int]
+    # Only for this topic, or this subject of the schema registry. One `*` stands for any text.
+    topic: NotRequired[str]
+    # Only for this partition.
+    partition: NotRequired[int]
+    # Only for this client id.
+    client_id: NotRequired[str]
+    # Only for this group or Pulsar subscription.
+    group: NotRequired[str]
+    # Only for this transactional id.
+    transactional_id: NotRequired[str]
+    # Only on this broker.
+    broker: NotRequired[int]
+    # Only for the Kafka API or the Pulsar command with this number.
+    api_key: NotRequired[int]
+    # Only on this connection.
+    connection: NotRequired[int]
+    # How often the rule acts in all.
+    count: NotRequired[int]
+    # The number of its steps.
+    steps: NotRequired[int]
     # Whether the rule starts another instance of a client's process.
     restart: bool
-
-
-class RuleState(_RuleStateRequired, total=False):
-    # How many hits remain. It is absent for a rule that always acts.
-    left: int
-    # Only for this topic, or this subject of the schema registry. One `*` stands for any text.
-    topic: str
-    # Only for this partition.
-    partition: int
-    # Only for this client id.
-    client_id: str
-    # Only for this group or Pulsar subscription.
-    group: str
-    # Only for this transactional id.
-    transactional_id: str
-    # Only on this broker.
-    broker: int
-    # Only for the Kafka API or the Pulsar command with this number.
-    api_key: int
-    # Only on this connection.
-    connection: int
-    # How often the rule acts in all.
-    count: int
-    # The number of its steps.
-    steps: int
     # The Kafka API or the Pulsar command that `api_key` stands for.
-    api_name: str
+    api_name: NotRequired[str]
     # The error with which it responds, or the code of one without a name.
-    error_name: str
+    error_name: NotRequired[str]
     # The delay of its action.
-    delay_us: int
+    delay_us: NotRequired[int]
     # The broker that its action kills or elects.
-    target_broker: int
+    target_broker: NotRequired[int]
     # How many matching occurrences it skips first.
-    skip: int
+    skip: NotRequired[int]
     # The distance between the occurrences at which it acts, if that is more than 1.
-    every: int
+    every: NotRequired[int]
     # The chance that it acts at an occurrence, unless that is certain.
-    probability_ppm: int
+    probability_ppm: NotRequired[int]
 
 
 class RuleList(TypedDict):
@@ -980,14 +914,11 @@ class RuleList(TypedDict):
     rules: list[RuleState]
 
 
-class _AddedRuleRequired(TypedDict):
+class AddedRule(TypedDict):
     # The id of the rule.
     rule: int
-
-
-class AddedRule(_AddedRuleRequired, total=False):
-    # It is present when the rule is accepted although it can never act.
-    warning: str
+    # Why the rule can never act. Only a recording of 0.9.0 or earlier can have such a rule.
+    warning: NotRequired[str]
 
 
 class ConnectionState(TypedDict):
@@ -1002,7 +933,7 @@ class ConnectionList(TypedDict):
     connections: list[ConnectionState]
 
 
-class _LoggedRequestRequired(TypedDict):
+class LoggedRequest(TypedDict):
     # The position in the order of arrival, from 1.
     number: int
     # The virtual time of arrival, since 1970.
@@ -1013,43 +944,37 @@ class _LoggedRequestRequired(TypedDict):
     connection: int
     # The API key.
     api_key: int
+    # The name of the API.
+    api: NotRequired[str]
     # The API version.
     version: int
     # The correlation id.
     correlation_id: int
     # The client id.
     client_id: str
-
-
-class LoggedRequest(_LoggedRequestRequired, total=False):
-    # The name of the API.
-    api: str
     # The first topic that the request names.
-    topic: str
+    topic: NotRequired[str]
     # The first partition that the request names.
-    partition: int
+    partition: NotRequired[int]
     # The group that the request names.
-    group: str
+    group: NotRequired[str]
     # The transactional id that the request names.
-    transactional_id: str
+    transactional_id: NotRequired[str]
     # The first error code in the response, or 0. It is absent while no response has left.
-    error_code: int
+    error_code: NotRequired[int]
     # The name of that error. It is absent without one.
-    error: str
+    error: NotRequired[str]
 
 
-class _RequestListRequired(TypedDict):
+class RequestList(TypedDict):
     # Whether requests are being logged.
     on: bool
     # The matching requests, oldest first.
     requests: list[LoggedRequest]
-    # How many requests the log has dropped because it was full.
+    # How many requests the log has dropped because it was full. They all precede `after`.
     dropped: int
-
-
-class RequestList(_RequestListRequired, total=False):
     # It is present when more requests match. Pass it as `after` to get them.
-    next_after: int
+    next_after: NotRequired[int]
 
 
 class ApiVersionCap(TypedDict):
@@ -1096,57 +1021,51 @@ class ClientList(TypedDict):
     clients: list[ClientSummary]
 
 
-class _ClientStateRequired(TypedDict):
+class ClientState(TypedDict):
     # The number of commands that the client has not completed.
     waiting: int
-
-
-class ClientState(_ClientStateRequired, total=False):
     # The member id. This field and the following ones belong to a member of a group.
-    member_id: str
+    member_id: NotRequired[str]
     # The generation or the member epoch.
-    generation: int
+    generation: NotRequired[int]
     # The number of assigned partitions.
-    count: int
+    count: NotRequired[int]
     # The assigned partitions.
-    partitions: list[TopicPartition]
+    partitions: NotRequired[list[TopicPartition]]
 
 
-class SentBatch(TypedDict, total=False):
+class SentBatch(TypedDict):
     # The entry id that a Pulsar producer received; -1 means that the broker had the message already.
-    entry: int
+    entry: NotRequired[int]
     # The offset of a Kafka producer's first record.
-    base_offset: int
+    base_offset: NotRequired[int]
 
 
-class _PolledRecordRequired(TypedDict):
+class PolledRecord(TypedDict):
     # The name of the topic.
     topic: str
     # The index of the partition.
     partition: int
+    # The offset, for a Kafka consumer.
+    offset: NotRequired[int]
+    # The entry id, for a Pulsar consumer.
+    entry: NotRequired[int]
+    # The index in a Pulsar batch, or -1 outside a batch.
+    batch_index: NotRequired[int]
+    # Pulsar's redelivery count.
+    redelivery_count: NotRequired[int]
     # The key.
     key: str | None
     # The value.
     value: str | None
-
-
-class PolledRecord(_PolledRecordRequired, total=False):
-    # The offset, for a Kafka consumer.
-    offset: int
-    # The entry id, for a Pulsar consumer.
-    entry: int
-    # The index in a Pulsar batch, or -1 outside a batch.
-    batch_index: int
-    # Pulsar's redelivery count.
-    redelivery_count: int
     # The delivery count, for a share consumer.
-    delivery_count: int
+    delivery_count: NotRequired[int]
     # The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64.
-    key_base64: str
+    key_base64: NotRequired[str]
     # The exact bytes of a value that is not UTF-8, in base64.
-    value_base64: str
+    value_base64: NotRequired[str]
     # The headers or Pulsar properties, in their order.
-    header_list: list[StoredHeader]
+    header_list: NotRequired[list[StoredHeader]]
 
 
 class PolledRecords(TypedDict):
@@ -1171,7 +1090,7 @@ class ProgramOutcome(TypedDict):
     failures: int
 
 
-class _ClusterStatusRequired(TypedDict):
+class ClusterStatus(TypedDict):
     # The id of the cluster.
     cluster_id: str
     # The virtual time, since 1970.
@@ -1184,13 +1103,10 @@ class _ClusterStatusRequired(TypedDict):
     connections: int
     # Whether an internal invariant was violated.
     finding: bool
+    # The virtual time of the next scheduled event.
+    next_event_ns: NotRequired[int]
     # The id of the active controller, or -1.
     active_controller: int
-
-
-class ClusterStatus(_ClusterStatusRequired, total=False):
-    # The virtual time of the next scheduled event.
-    next_event_ns: int
 
 
 class Finding(TypedDict):
@@ -1224,16 +1140,22 @@ class WarningState(TypedDict):
     count: int
 
 
-class _WarningListRequired(TypedDict):
+class WarningList(TypedDict):
     # The warnings in the order of their first occurrence.
     warnings: list[WarningState]
-    # In strict mode, how often a warning could not be refused. Any such warning fails the run.
+    # How often a warning was an error that could not be refused. Any such warning fails the run.
     failures: int
-
-
-class WarningList(_WarningListRequired, total=False):
     # The error that the latest of those has become.
-    last_failure: str
+    last_failure: NotRequired[str]
+
+
+class TestResult(TypedDict):
+    # Why the test fails. It is absent if the test may pass.
+    problem: NotRequired[str]
+    # How often a warning was an error that could not be refused.
+    failures: int
+    # Whether a violated invariant has ended the run.
+    has_died: bool
 
 
 class IncidentState(TypedDict):
@@ -1277,7 +1199,7 @@ class IncidentState(TypedDict):
 class IncidentList(TypedDict):
     # The matching incidents, in the order of their first occurrences.
     incidents: list[IncidentState]
-    # How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.
+    # With `partial`, how many older incidents of the kinds asked for were dropped.
     dropped: int
 
 
@@ -1332,24 +1254,21 @@ class ReaderState(TypedDict):
     complete: bool
 
 
-class _SplitKeyRequired(TypedDict):
+class SplitKey(TypedDict):
     # One of `group`, `consumer`, `share_group` and `subscription`.
     kind: str
     # The name of the group or subscription, or the client id of a lone consumer.
     reader: str
     # The topic.
     topic: str
+    # The key, if it is UTF-8.
+    key: NotRequired[str]
+    # Any other key, in base64.
+    key_base64: NotRequired[str]
     # The client ids or Pulsar consumers that have received it.
     consumers: list[str]
     # The partitions from which it came.
     partitions: list[int]
-
-
-class SplitKey(_SplitKeyRequired, total=False):
-    # The key, if it is UTF-8.
-    key: str
-    # Any other key, in base64.
-    key_base64: str
 
 
 class DeliveryAccount(TypedDict):
@@ -1357,7 +1276,7 @@ class DeliveryAccount(TypedDict):
     readers: list[ReaderState]
     # For each reader and topic, at most one example of a key that went to several consumers or partitions.
     split_keys: list[SplitKey]
-    # How many entries of any reader were dropped, because the account keeps 10,000.
+    # With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.
     dropped: int
 
 
@@ -1410,7 +1329,7 @@ class OverviewTopic(TypedDict):
     isr: list[list[int]]
 
 
-class _OverviewRequired(TypedDict):
+class Overview(TypedDict):
     # The id of the cluster.
     cluster_id: str
     # The virtual time, since 1970.
@@ -1421,6 +1340,8 @@ class _OverviewRequired(TypedDict):
     settled: bool
     # The number of open client connections.
     connections: int
+    # The internal invariant that was violated.
+    finding: NotRequired[str]
     # The status of the controller. A quorum without a leader is down. It is one of running, down.
     controller: str
     # The controllers and their leader.
@@ -1442,6 +1363,8 @@ class _OverviewRequired(TypedDict):
     counts: dict[str, int]
     # All fault rules.
     rules: list[RuleState]
+    # The schema registry, if the cluster has one.
+    registry: NotRequired[RegistryState]
     # The kind of the cluster's logs. It is one of shared, replicated.
     log_kind: str
     # The status of each bookie, from bookie 1 on: `running` or `down`.
@@ -1450,19 +1373,14 @@ class _OverviewRequired(TypedDict):
     closed_ports: list[int]
 
 
-class Overview(_OverviewRequired, total=False):
-    # The internal invariant that was violated.
-    finding: str
-    # The schema registry, if the cluster has one.
-    registry: RegistryState
-
-
-class OperationState(TypedDict, total=False):
+class OperationState(TypedDict):
     # The id while the operation goes on. Afterwards the response is that of the command itself.
-    pending: int
+    pending: NotRequired[int]
 
 
-class _LoadSummaryRequired(TypedDict):
+class LoadSummary(TypedDict):
+    # The id to send with the next part. Until the last, all counts are 0.
+    transfer: NotRequired[int]
     # The number of topics.
     topics: int
     # The number of Kafka records and Pulsar messages.
@@ -1479,21 +1397,13 @@ class _LoadSummaryRequired(TypedDict):
     shifted_ms: int
 
 
-class LoadSummary(_LoadSummaryRequired, total=False):
-    # The id to send with the next part. Until the last, all counts are 0.
-    transfer: int
-
-
-class _DumpPageRequired(TypedDict):
+class DumpPage(TypedDict):
     # The next lines of the dump.
     data: str
+    # The id with which to ask for the next page. The last page has none.
+    transfer: NotRequired[int]
     # On the last page, sentences that say what was left out.
     notes: list[str]
-
-
-class DumpPage(_DumpPageRequired, total=False):
-    # The id with which to ask for the next page. The last page has none.
-    transfer: int
 
 
 class ClockTime(TypedDict):
@@ -1501,28 +1411,22 @@ class ClockTime(TypedDict):
     now_ms: int
 
 
-class _RuleWaitOutcomeRequired(TypedDict):
+class RuleWaitOutcome(TypedDict):
     # Whether the rule got that far before the timeout.
     hit: bool
     # How often the rule acted.
     hits: int
     # How many requests or steps it holds.
     holding: int
-
-
-class RuleWaitOutcome(_RuleWaitOutcomeRequired, total=False):
     # After a timeout, what each process is waiting for.
-    report: str
+    report: NotRequired[str]
 
 
-class _StateWaitOutcomeRequired(TypedDict):
+class StateWaitOutcome(TypedDict):
     # Whether the state was reached before the timeout. The response also has the fields of the last state.
     reached: bool
-
-
-class StateWaitOutcome(_StateWaitOutcomeRequired, total=False):
     # After a timeout, the last state and what each process is waiting for.
-    report: str
+    report: NotRequired[str]
 
 
 class CutLink(TypedDict):
@@ -1546,7 +1450,7 @@ class Trouble(TypedDict):
     partitions: list[str]
 
 
-class _LiveViewRequired(TypedDict):
+class LiveView(TypedDict):
     # The id of the cluster.
     cluster_id: str
     # The virtual time, since 1970.
@@ -1557,6 +1461,8 @@ class _LiveViewRequired(TypedDict):
     settled: bool
     # The number of open client connections.
     connections: int
+    # The internal invariant that was violated.
+    finding: NotRequired[str]
     # The status of the controller. A quorum without a leader is down. It is one of running, down.
     controller: str
     # The controllers and their leader.
@@ -1578,6 +1484,8 @@ class _LiveViewRequired(TypedDict):
     counts: dict[str, int]
     # All fault rules.
     rules: list[RuleState]
+    # The schema registry, if the cluster has one.
+    registry: NotRequired[RegistryState]
     # The kind of the cluster's logs. It is one of shared, replicated.
     log_kind: str
     # The status of each bookie, from bookie 1 on: `running` or `down`.
@@ -1596,13 +1504,6 @@ class _LiveViewRequired(TypedDict):
     diagnosis: list[Trouble]
     # The account of deliveries as the page shows it, in words that may change between releases.
     deliveries: list[str]
-
-
-class LiveView(_LiveViewRequired, total=False):
-    # The internal invariant that was violated.
-    finding: str
-    # The schema registry, if the cluster has one.
-    registry: RegistryState
 
 
 class FlushedRecording(TypedDict):
@@ -2623,6 +2524,7 @@ class Api:
         steps: list[RuleStep] | None = None,
         answers: list[Any] | None = None,
         restart: bool | None = None,
+        may_stay_unused: bool | None = None,
     ) -> AddedRule:
         """
         Adds a fault rule.
@@ -2664,6 +2566,7 @@ class Api:
         item may also be an object with `error` and `delay_ms`. It is a shorthand for `steps`.
         :param restart: Whether `kill_client` and `pause_client` start another instance of the client's
         process. The default is false.
+        :param may_stay_unused: Whether a test may pass although the rule never fires. The default is false.
         """
         fields: dict[str, Any] = {
             "point": point,
@@ -2695,6 +2598,7 @@ class Api:
             "steps": steps,
             "answers": answers,
             "restart": restart,
+            "may_stay_unused": may_stay_unused,
         }
         return cast("AddedRule", self._run("add_rule", fields))
 
@@ -2971,7 +2875,7 @@ class Api:
         :param client_id: Only requests with this client id.
         :param group: Only requests that name this group.
         :param after: Only requests with a higher `number`. The default is 0.
-        :param limit: The greatest number of requests to return. The default is 10000.
+        :param limit: The greatest number of requests to return. The default is 1000000.
         """
         fields: dict[str, Any] = {
             "api_key": api_key,
@@ -3628,12 +3532,32 @@ class Api:
         }
         return cast("WarningList", self._run("get_warnings", fields))
 
+    def get_test_result(
+        self,
+        *,
+        rules: list[int] | None = None,
+        known_failures: int | None = None,
+    ) -> TestResult:
+        """
+        Says whether a test fails at its end: for a violated invariant, a warning that is an error, or a rule
+        with a count that never fired.
+
+        :param rules: The ids of the rules that the test has added.
+        :param known_failures: The value of `failures` before the test. The default is 0.
+        """
+        fields: dict[str, Any] = {
+            "rules": rules,
+            "known_failures": known_failures,
+        }
+        return cast("TestResult", self._run("get_test_result", fields))
+
     def get_incidents(
         self,
         *,
         kind: str | None = None,
         topic: str | None = None,
         client_id: str | None = None,
+        partial: bool | None = None,
     ) -> IncidentList:
         """
         Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since
@@ -3642,13 +3566,16 @@ class Api:
         :param kind: Only incidents of this kind. It is one of storage_fence, leader_epoch_fence,
         producer_fence, generation_fence, static_member_fence, pulsar_producer_fence, leader_change,
         transaction_commit, transaction_abort, loss, fault, refusal.
-        :param topic: Only incidents of this topic.
+        :param topic: Only incidents of this topic, or of a transaction that has written to it.
         :param client_id: Only incidents of this client.
+        :param partial: Whether a list that lacks older incidents is returned, instead of an error. The
+        default is false.
         """
         fields: dict[str, Any] = {
             "kind": kind,
             "topic": topic,
             "client_id": client_id,
+            "partial": partial,
         }
         return cast("IncidentList", self._run("get_incidents", fields))
 
@@ -3657,16 +3584,20 @@ class Api:
         *,
         reader: str | None = None,
         topic: str | None = None,
+        partial: bool | None = None,
     ) -> DeliveryAccount:
         """
         Says what each group, consumer and subscription has received of each partition since the last reset.
 
         :param reader: Only this group, subscription or lone consumer.
         :param topic: Only this topic.
+        :param partial: Whether an account that lacks older entries is returned, instead of an error. The
+        default is false.
         """
         fields: dict[str, Any] = {
             "reader": reader,
             "topic": topic,
+            "partial": partial,
         }
         return cast("DeliveryAccount", self._run("get_deliveries", fields))
 
@@ -4052,3 +3983,18 @@ class Api:
             "name": name,
         }
         return cast("KeptRecording", self._run("keep_recording", fields))
+
+    def check_options(
+        self,
+        *,
+        arguments: list[str] | None = None,
+    ) -> None:
+        """
+        Fails unless the cluster has these options. A fixture calls it when it attaches.
+
+        :param arguments: Arguments of `wavetank serve`, such as `--brokers` and `1`.
+        """
+        fields: dict[str, Any] = {
+            "arguments": arguments,
+        }
+        self._run("check_options", fields)

@@ -10,6 +10,7 @@ import contextlib
 import os
 import sys
 import traceback
+import weakref
 import zlib
 
 import pytest
@@ -17,11 +18,30 @@ import pytest
 from .tank import Wavetank, WavetankError, keep_recording, on_unwinding, running, start
 
 
+def _merged_options(markers):
+    """Takes the closest marker first. Settings, topics and lists add up, and otherwise the closest value counts."""
+    options = {}
+    for marker in reversed(markers):
+        if marker.args:
+            raise TypeError("The marker wavetank takes only named options, such as topics=['orders'].")
+        for name, value in marker.kwargs.items():
+            values = [value] if isinstance(value, (str, os.PathLike)) else value
+            if name == "settings":
+                options[name] = {**options.get(name, {}), **(value or {})}
+            elif name == "topics":
+                options[name] = list({one.split(":")[0]: one for one in [*options.get(name, []), *values]}.values())
+            elif name in ("load", "arguments") and list(values) != options.get(name):
+                options[name] = [*options.get(name, []), *values]
+            else:
+                options[name] = value
+    return options
+
+
 @pytest.fixture
 def wavetank(request):
-    """A cluster of its own for each test; the marker `wavetank` has its options."""
-    marker = request.node.get_closest_marker("wavetank")
-    with start(**(marker.kwargs if marker else {})) as tank:
+    """A cluster of its own for each test; the markers `wavetank` of the test, its class and its module have its
+    options."""
+    with start(**_merged_options(list(request.node.iter_markers("wavetank")))) as tank:
         yield tank
 
 
@@ -31,6 +51,10 @@ def pytest_configure(config):
 
 # Only a test's report says whether the exception that has closed a cluster was expected.
 _unwound = []
+# For each cluster, the number of rules that fixtures for several tests have added.
+_rules_of_set_up = weakref.WeakKeyDictionary()
+# A teardown may drop the last reference to a cluster that nobody closes, before its rules are checked.
+_held = []
 _TEST_RUN = "/proc/wavetank"
 
 
@@ -68,6 +92,21 @@ def pytest_runtest_protocol(item):
     on_unwinding.pop()
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_teardown(nextitem):
+    # A cluster that outlives the test may have a rule of a wider fixture, which a later test fires.
+    for tank in list(running):
+        tank._check_end(_rules_of_set_up.get(tank, 0) if nextitem else 0)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(fixturedef):
+    yield
+    if fixturedef.scope != "function":
+        for tank in list(running):
+            _rules_of_set_up[tank] = len(tank._rules)
+
+
 def pytest_keyboard_interrupt(excinfo):
     # `wavetank test` interrupts a test that is stuck, and pytest would name neither that test nor its line.
     test = os.environ.get("PYTEST_CURRENT_TEST")
@@ -103,6 +142,12 @@ def pytest_runtest_makereport(item, call):
     outcome = yield
     report = outcome.get_result()
     _settle_unwound(report, call)
+    _held[:] = [] if report.when == "teardown" else running
+    for tank in [] if report.passed else list(running):
+        # A test that has begun may have been the one to fire a wider fixture's rule.
+        if report.when != "setup" or report.failed:
+            _rules_of_set_up[tank] = 0
+        tank._forget_test(_rules_of_set_up.get(tank, 0))
     if report.when == "teardown" or not report.failed:
         return
     # A fixture that failed is no argument yet, and others may hide their cluster.

@@ -3,7 +3,6 @@
 Filters and counts come first, in any order; an action arms the rule."""
 from __future__ import annotations
 
-import warnings
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -19,7 +18,7 @@ class Rule:
 
     @property
     def hits(self) -> int:
-        """How often it acted. Assert it: a fault that never fired proves nothing."""
+        """How often it acted."""
         return self._tank.call("GET", f"/v1/rules/{self.id}").hits
 
     def wait(self, hits: int = 1, timeout: Any = 5) -> Rule:
@@ -47,12 +46,8 @@ class RuleBuilder:
     def __init__(self, tank: Wavetank, point: str):
         self._tank = tank
         self._rule: dict = {"point": point}
-        self._has_action = False
-
-    def __del__(self) -> None:
-        if not self._has_action:
-            warnings.warn(f"A rule at '{self._rule['point']}' has no effect, because it has no action such as crash() "
-                          "or observe().", stacklevel=2)
+        self.point = point
+        self.has_action = False
 
     def _with(self, **fields: Any) -> RuleBuilder:
         self._rule.update(fields)
@@ -62,7 +57,7 @@ class RuleBuilder:
         return self._add(action=action, **fields)
 
     def _add(self, **fields: Any) -> Rule:
-        self._has_action = True
+        self.has_action = True
         return Rule(self._tank, self._tank.call("POST", "/v1/rules", {**self._rule, **fields}).rule)
 
     # Whom it concerns.
@@ -88,6 +83,10 @@ class RuleBuilder:
     def nth(self, number: int) -> RuleBuilder: return self._with(nth=number)
     def every(self, number: int) -> RuleBuilder: return self._with(every=number)
     def probability(self, share: float) -> RuleBuilder: return self._with(probability=share)
+
+    def may_stay_unused(self) -> RuleBuilder:
+        """A rule with a count fails its test if it never fires, unless the test reads its hits or calls this."""
+        return self._with(may_stay_unused=True)
 
     def after(self, delay: Any) -> RuleBuilder:
         """Whatever happens happens so many seconds later."""

@@ -13,7 +13,6 @@ import subprocess
 import sys
 import tempfile
 import urllib.parse
-import warnings
 import weakref
 from typing import Any, Callable, Iterable, Literal, Mapping
 
@@ -56,12 +55,6 @@ def keep_recording(tank: Wavetank, test: str) -> Answer:
         return Answer(tank.api.keep_recording(name=test))
     except WavetankError as error:
         return Answer(path=None, text=f"No recording was kept. {error}\n")
-
-
-def _advise(text: str) -> None:
-    """Warns the caller's caller. A program may well be right, so this never raises, even where warnings are errors."""
-    with contextlib.suppress(UserWarning):
-        warnings.warn(text, stacklevel=3)
 
 
 def program() -> str:
@@ -115,7 +108,7 @@ def program_command() -> list[str]:
                                            f"WebAssembly module. {_ATTACH_INSTEAD}{hint}")
     node = shutil.which("node")
     if node is None:
-        raise WavetankError("not_started", "Wavetank runs as WebAssembly here, which needs Node. Install Node 18 or "
+        raise WavetankError("not_started", "Wavetank runs as WebAssembly here, which needs Node. Install Node 26 or "
                                            "later, so that `node` is on PATH.")
     return [node, host]
 
@@ -134,7 +127,7 @@ class Wavetank:
     """A cluster that serves Kafka and Pulsar clients on 127.0.0.1 until close(), or until this process ends.
 
     topics     ["orders", "totals:3"]: names, with the number of partitions where it is not 1
-    brokers    how many
+    brokers    how many; the default is 3
     controllers  how many; more than one form a KRaft quorum
     clock      "flow": time goes on as usual and jumps on advance(); "frozen": it moves on advance() only
     rate       how much faster than usual it flows
@@ -147,15 +140,19 @@ class Wavetank:
     shift_timestamps  whether the newest loaded record gets the present time, and the others move with it
     record     a file for the recording, for `wavetank replay`
     arguments  more arguments of `wavetank serve`
-    attach     the control address of a running cluster to use instead; the default is $WAVETANK_ATTACH
+    attach     the control address of a running cluster to use instead; the default is $WAVETANK_ATTACH.
+               It must have the options that are given.
+
+    close() raises WavetankError if the cluster has died, or if a rule with a count never fired.
     """
 
-    def __init__(self, *, topics: str | Iterable[str] = (), brokers: int = 3, clock: str = "flow", rate: float = 1,
-                 seed: int = 1, settings: Mapping[str, Any] | None = None, record: str | None = None,
-                 arguments: Iterable[str] = (), config: str | os.PathLike[str] | None = None, strict: bool = False,
+    def __init__(self, *, topics: str | Iterable[str] = (), brokers: int | None = None, clock: str | None = None,
+                 rate: float | None = None, seed: int | None = None, settings: Mapping[str, Any] | None = None,
+                 record: str | None = None, arguments: Iterable[str] = (),
+                 config: str | os.PathLike[str] | None = None, strict: bool = False,
                  log_kind: Literal["shared", "replicated"] | None = None, attach: str | None = None,
-                 controllers: int = 1, load: str | os.PathLike[str] | Iterable[str | os.PathLike[str]] = (),
-                 shift_timestamps: bool = False):
+                 controllers: int | None = None,
+                 load: str | os.PathLike[str] | Iterable[str | os.PathLike[str]] = (), shift_timestamps: bool = False):
         load = [load] if isinstance(load, (str, os.PathLike)) else list(load)
         topics = [topics] if isinstance(topics, str) else list(topics)
         arguments = list(arguments)
@@ -166,40 +163,27 @@ class Wavetank:
         # After a failed start nobody can call close(), and an open file would raise a ResourceWarning.
         weakref.finalize(self, self._errors.close).atexit = False
         self._process: subprocess.Popen[bytes] | None = None
+        self._has_died = False
+        # The end of the test checks these: the ids of its rules, and its builders that have no action yet.
+        self._rules: list[int] = []
+        self._builders: list[RuleBuilder] = []
+        values = [("--brokers", brokers), ("--clock", clock), ("--seed", seed), ("--config", config),
+                  ("--rate", rate if clock in (None, "flow") or rate != 1 else None), ("--log-kind", log_kind),
+                  ("--controllers", controllers), ("--record", record), *(("--topic", topic) for topic in topics),
+                  *(("--set", f"{name}={str(value).lower() if isinstance(value, bool) else value}")
+                    for name, value in (settings or {}).items()), *(("--load", path) for path in load)]
+        asked = [word for flag, value in values if value is not None
+                 for word in (flag, os.fspath(value) if isinstance(value, os.PathLike) else str(value))]
+        asked += ["--strict"] * bool(strict) + ["--shift-timestamps"] * bool(shift_timestamps) + [*map(str, arguments)]
         if control := attach or os.environ.get("WAVETANK_ATTACH"):
-            given = {"brokers": brokers != 3, "clock": clock != "flow", "rate": rate != 1, "seed": seed != 1,
-                     "settings": settings, "record": record, "arguments": arguments, "config": config,
-                     "strict": strict, "log_kind": log_kind, "controllers": controllers != 1, "load": load,
-                     "shift_timestamps": shift_timestamps}
-            self._attach(control, topics, [name for name, value in given.items() if value])
+            self._attach(control, topics, asked)
             return
         launch = program_command()
         stops_on_input = len(launch) > 1 or sys.platform == "win32"
-        command = [*launch, "serve", "--exit-with-parent", "--brokers", str(brokers), "--clock", clock,
-                   "--seed", str(seed)]
-        if clock == "flow":
-            command += ["--rate", str(rate)]
-        for topic in topics:
-            command += ["--topic", topic]
-        for name, value in (settings or {}).items():
-            command += ["--set", f"{name}={str(value).lower() if isinstance(value, bool) else value}"]
-        if config:
-            command += ["--config", os.fspath(config)]
-        if strict:
-            command.append("--strict")
-        if log_kind:
-            command += ["--log-kind", log_kind]
-        if controllers != 1:
-            command += ["--controllers", str(controllers)]
-        for path in load:
-            command += ["--load", os.fspath(path)]
-        if shift_timestamps:
-            command.append("--shift-timestamps")
-        if record:
-            command += ["--record", os.fspath(record)]
+        command = [*launch, "serve", "--exit-with-parent", *["--brokers", "3"] * (brokers is None), *asked]
         try:
             self._process = subprocess.Popen(
-                [*command, *arguments], stdin=subprocess.PIPE if stops_on_input else subprocess.DEVNULL,
+                command, stdin=subprocess.PIPE if stops_on_input else subprocess.DEVNULL,
                 stdout=subprocess.PIPE, stderr=self._errors,
                 env={**os.environ, "WAVETANK_STOP_ON_INPUT": "1"} if stops_on_input else None)
         except OSError as error:
@@ -214,7 +198,7 @@ class Wavetank:
         running.add(self)
         self.call("POST", "/v1/requests", {"on": True})
 
-    def _attach(self, control: str, topics: list[str], ignored: list[str]) -> None:
+    def _attach(self, control: str, topics: list[str], asked: list[str]) -> None:
         control = (control if "://" in control else f"http://{control}").rstrip("/")
         self.addresses = Answer(control=control)
         try:
@@ -222,8 +206,7 @@ class Wavetank:
         except (ValueError, TypeError, AttributeError) as error:
             raise WavetankError("not_started", f"'{control}' is not the control address of a Wavetank cluster. "
                                                "Check WAVETANK_ATTACH or the argument of attach().") from error
-        if ignored:
-            warnings.warn(f"These options have no effect on the attached cluster: {', '.join(ignored)}", stacklevel=3)
+        self.call("POST", "/v1/options/check", {"arguments": asked})
         self._reported_failures = self.call("GET", "/v1/warnings").failures
         for topic in topics:
             name, _, count = topic.rpartition(":")
@@ -284,15 +267,14 @@ class Wavetank:
         named = {name if name in _UNDERSCORED or name.endswith("_cb") or "." in name else name.replace("_", "."): value
                  for name, value in more.items()}
         config.update(security_settings(self.addresses, self._arguments, named))
+        # A ShareConsumer refuses the settings of a consumer group.
+        if group is None and not any(name.startswith("share.") for name in named):
+            group = named.get("group.id")
         if group is not None:
             config.update({"group.id": group, "auto.offset.reset": "earliest", "fetch.wait.max.ms": 50,
                            "fetch.error.backoff.ms": 20, "auto.commit.interval.ms": 50})
             if named.get("group.protocol") != "consumer":  # there the broker says how often
                 config["heartbeat.interval.ms"] = 50
-        elif "group.id" in named and not any(name == "auto.offset.reset" or name.startswith("share.") for name in named):
-            _advise("With group_id alone, a Consumer without committed offsets starts at the end of the log. "
-                    f"Write client_config(group={named['group.id']!r}), or set auto_offset_reset. "
-                    "This does not concern a ShareConsumer.")
         return {**config, **named}
 
     # --- topics and records ---
@@ -400,7 +382,8 @@ class Wavetank:
 
     def on(self, point: str) -> RuleBuilder:
         """A rule: what happens at which point, to whom and how often."""
-        return RuleBuilder(self, point)
+        self._builders = [one for one in self._builders if not one.has_action] + [RuleBuilder(self, point)]
+        return self._builders[-1]
 
     def crash(self, broker: int) -> None:
         """Kills it: memory gone, connections broken, port refused."""
@@ -454,14 +437,32 @@ class Wavetank:
         return [warning.message for warning in self.call("GET", "/v1/warnings").warnings]
 
     def check_warnings(self) -> None:
-        """In strict mode, raises WavetankError if a warning could not be refused since the last check."""
-        try:
-            found = self.call("GET", "/v1/warnings")
-        except WavetankError:
-            return  # A cluster that has ended has already failed every call of the test.
+        """Raises WavetankError if a warning was an error that could not be refused, as any is in strict mode. The end
+        of the test checks that too."""
+        found = self.call("GET", "/v1/warnings")
         if found.failures > self._reported_failures:
             self._reported_failures = found.failures
             raise WavetankError("warning", found.last_failure)
+
+    def _check_end(self, earlier_rules: int = 0) -> None:
+        """Raises WavetankError if the test fails at its end. The rules of a set-up for several tests come first, and
+        can be left for a later check."""
+        rules, builders = self._rules[earlier_rules:], [one for one in self._builders if not one.has_action]
+        self._forget_test(earlier_rules)
+        if self._has_died:
+            return
+        self._has_died = True
+        result = self.api.get_test_result(rules=rules, known_failures=self._reported_failures)
+        self._has_died, self._reported_failures = result["has_died"], result["failures"]
+        problems = [f"A rule at '{one.point}' has no effect, because it has no action such as crash() or observe()."
+                    for one in builders] + ([result["problem"]] if "problem" in result else [])
+        if problems:
+            raise WavetankError("test_failed", "\n".join(problems))
+
+    def _forget_test(self, earlier_rules: int = 0) -> None:
+        """A test that has failed or skipped may not have reached its rules."""
+        del self._rules[earlier_rules:]
+        self._builders = []
 
     # --- below all this ---
 
@@ -483,6 +484,8 @@ class Wavetank:
         answer = json.loads(text, object_hook=Answer)
         if response.status >= 400:
             raise WavetankError(answer.error.code, answer.error.message)
+        if method == "POST" and path in ("/v1/rules", "/v1/commands/add_rule"):
+            self._rules.append(answer.rule)
         return answer
 
     def wait_for(self, path: str, what: Mapping[str, Any], timeout: Any, done: str, complaint: str) -> Answer:
@@ -501,9 +504,17 @@ class Wavetank:
         return seconds * 1000
 
     def close(self) -> None:
-        """Ends the cluster and completes its recording. An attached cluster goes on running."""
+        """Checks the end of the test, ends the cluster and completes its recording. An attached cluster goes on
+        running."""
         if self._errors.closed:
             return
+        try:
+            if sys.exc_info()[0] is None:
+                self._check_end()
+        finally:
+            self._close()
+
+    def _close(self) -> None:
         if sys.exc_info()[0] is not None:  # As in the `finally` of a test that fails.
             self._unwind()
         running.discard(self)
@@ -532,15 +543,14 @@ class Wavetank:
         return self
 
     def __exit__(self, kind: Any = None, *_: Any) -> None:
-        try:
-            if kind is None:
-                self.check_warnings()
-            elif on_unwinding:
-                self._unwind()
-            elif issubclass(kind, AssertionError):
-                print(keep_recording(self, "test").text, end="", file=sys.stderr)
-        finally:
+        if kind is None:
             self.close()
+        elif not self._errors.closed:
+            try:
+                if not on_unwinding and issubclass(kind, AssertionError):
+                    print(keep_recording(self, "test").text, end="", file=sys.stderr)
+            finally:
+                self._close()
 
     def _read_to_end(self, topic: str, partition: int | None, start: int) -> list[Any]:
         page = self.api.read_records(topic=topic, partition=partition, from_=start)

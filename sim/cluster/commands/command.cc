@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "sim/cluster/whole_lists.h"
 #include "sim/kernel/lookup_map.h"
 
 namespace wt::cluster::commands {
@@ -16,6 +17,10 @@ Failure not_found(std::string_view message) {
 
 Failure no_broker(std::int32_t broker) {
   return not_found("There is no broker " + std::to_string(broker) + ".");
+}
+
+Failure no_whole_list(const Status& status) {
+  return {list_error_code(status), std::string(message_of(status))};
 }
 
 Failure no_topic(const std::string& name) {

@@ -53,6 +53,8 @@ Failure invalid(std::string_view message);
 Failure not_found(std::string_view message);
 Failure no_broker(std::int32_t broker);
 Failure no_topic(const std::string& name);
+// Takes a status of sim/cluster/whole_lists.h.
+Failure no_whole_list(const Status& status);
 
 template <class Response>
 class Pending;

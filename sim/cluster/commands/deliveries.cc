@@ -3,6 +3,7 @@
 
 #include "absl/strings/escaping.h"
 #include "sim/cluster/deliveries/account.h"
+#include "sim/cluster/whole_lists.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::cluster::commands {
@@ -15,11 +16,14 @@ constexpr const char* kReaderName =
 struct DeliveriesRequest {
   std::optional<std::string> reader;
   std::optional<std::string> topic;
+  bool partial = false;
 
   void describe(Table& table) {
     table.name("DeliveryFilter");
     table.field("reader", reader, "Only this group, subscription or lone consumer.");
     table.field("topic", topic, "Only this topic.");
+    table.field("partial", partial,
+                "Whether an account that lacks older entries is returned, instead of an error.");
   }
 };
 
@@ -126,8 +130,9 @@ struct DeliveryAccount {
                "For each reader and topic, at most one example of a key that went to several consumers or "
                "partitions.")
         .in_scenarios("split_key", "SplitKey");
-    table.field("dropped", dropped,
-                "How many entries of any reader were dropped, because the account keeps 10,000.");
+    table.field(
+        "dropped", dropped,
+        "With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.");
   }
 };
 
@@ -157,6 +162,14 @@ ReaderState reader_state(deliveries::Reading reading) {
 Result<DeliveryAccount> get_deliveries(const Context& context, const DeliveriesRequest& request) {
   deliveries::Account account =
       deliveries::account_of(context.cluster, {request.reader.value_or(""), request.topic.value_or("")});
+  if (account.readings.empty()) {
+    Status named = check_topic_name(context.cluster, request.topic.value_or(""));
+    named.Update(check_reader_name(context.cluster, request.reader.value_or("")));
+    if (!named.ok()) return no_whole_list(named);
+  }
+  if (account.dropped > 0 && !request.partial)
+    return Failure{"incomplete",
+                   "The account has reached its limit, and lacks older entries. Reset the cluster earlier."};
   DeliveryAccount out;
   out.dropped = account.dropped;
   for (deliveries::Reading& reading : account.readings)

@@ -97,7 +97,7 @@ Result<LoadSummary> load_data(const Context& context, const LoadRequest& request
     dump::ParserOptions options;
     options.topic = request.topic;
     options.key_separator = request.key_separator;
-    options.is_as_recorded = context.cluster.options().loads_as_recorded;
+    options.is_as_recorded = context.cluster.options().is_recorded_by_0_9;
     options.has_topic = [image = context.cluster.image()](const std::string& topic) {
       return image != nullptr && image->topic(topic) != nullptr;
     };

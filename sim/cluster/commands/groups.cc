@@ -2,6 +2,7 @@
 #include "sim/cluster/commands/share_groups.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/descriptions.h"
+#include "sim/cluster/whole_lists.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -62,6 +63,7 @@ struct GroupList {
 };
 
 Result<GroupList> get_groups(const Context& context, const Nothing&) {
+  if (const Status whole = check_group_list(context.cluster); !whole.ok()) return no_whole_list(whole);
   GroupList out;
   for (const std::string& id : context.cluster.groups()) {
     if (const std::optional<GroupView> group = context.cluster.group(id))

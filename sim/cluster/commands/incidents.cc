@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/cluster/incident_list.h"
+#include "sim/cluster/whole_lists.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -19,12 +20,15 @@ struct IncidentsRequest {
   std::optional<std::string> kind;
   std::optional<std::string> topic;
   std::optional<std::string> client_id;
+  bool partial = false;
 
   void describe(Table& table) {
     table.name("IncidentFilter");
     table.field("kind", kind, "Only incidents of this kind.").one_of(incident_kind_names());
-    table.field("topic", topic, "Only incidents of this topic.");
+    table.field("topic", topic, "Only incidents of this topic, or of a transaction that has written to it.");
     table.field("client_id", client_id, "Only incidents of this client.");
+    table.field("partial", partial,
+                "Whether a list that lacks older incidents is returned, instead of an error.");
   }
 };
 
@@ -67,9 +71,8 @@ struct IncidentStates {
     table.name("IncidentList");
     table.field("incidents", incidents, "The matching incidents, in the order of their first occurrences.")
         .in_scenarios("incident", "IncidentState");
-    table.field(
-        "dropped", dropped,
-        "How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000.");
+    table.field("dropped", dropped,
+                "With `partial`, how many older incidents of the kinds asked for were dropped.");
   }
 };
 
@@ -78,11 +81,14 @@ Result<IncidentStates> get_incidents(const Context& context, const IncidentsRequ
   if (request.kind)
     filter.kind = std::ranges::find(kIncidentKinds, *request.kind, &IncidentKindRow::name)->kind;
   FoundIncidents found = context.cluster.incidents().find(filter);
+  if (const Status whole = check_incident_list(context.cluster, filter, request.partial ? 0 : found.dropped);
+      !whole.ok())
+    return no_whole_list(whole);
   IncidentStates out;
   out.dropped = found.dropped;
   for (auto& [incident, occurrences] : found.entries) {
     const std::string kind(row_of(incident.kind).name);
-    out.incidents.push_back({kind, std::move(incident), occurrences});
+    out.incidents.push_back({kind, std::move(incident), std::move(occurrences)});
   }
   return out;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/cluster/commands/partition_tasks.h"
+#include "sim/cluster/recovery.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/transactions/coordinator.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -22,40 +23,20 @@ bool is_writing_markers(const TransactionView& transaction) {
   return state.starts_with("Prepare") || state == "COMMITTING" || state == "ABORTING";
 }
 
-// A partition without a leader has no coordinator to wait for.
-template <class IsReady>
-bool is_each_ready(Cluster& cluster, std::string_view topic, IsReady is_ready) {
-  const std::int32_t partitions = partition_count(cluster, std::string(topic));
-  for (std::int32_t index = 0; index < partitions; ++index) {
-    const std::int32_t leader = cluster.partition(topic, index)->leader;
-    if (leader >= 0 && !is_ready(leader, index)) return false;
-  }
-  return true;
-}
-
 }  // namespace
 
+// A partition without a leader has no coordinator to wait for.
 bool are_coordinators_ready(Cluster& cluster) {
-  const auto of_kafka = [&cluster](std::int32_t broker, std::int32_t index) {
-    kafka::KafkaService* const service = cluster.kafka_service(broker);
-    if (service == nullptr) return false;
-    const auto& shards = service->transactions().shards();
-    const auto shard = shards.find(index);
-    return shard != shards.end() && shard->second->log().ready();
-  };
-  const auto of_pulsar = [&cluster](std::int32_t broker, std::int32_t index) {
-    const pulsar::Topics* const topics = cluster.pulsar_topics(broker);
-    return topics == nullptr ||
-           topics->transactions().coordinator(static_cast<std::uint64_t>(index)) != nullptr;
-  };
-  const auto of_groups = [&cluster](std::int32_t broker, std::int32_t index) {
-    const kafka::GroupCoordinator* const groups = cluster.group_coordinator(broker);
-    return groups != nullptr && groups->shards().contains(index) &&
-           groups->shards().at(index)->state() == kafka::GroupShard::State::ready;
-  };
-  return is_each_ready(cluster, kafka::kOffsetsTopic, of_groups) &&
-         is_each_ready(cluster, kafka::kTransactionsTopic, of_kafka) &&
-         is_each_ready(cluster, controller::kPulsarCoordinatorTopic, of_pulsar);
+  for (const std::string_view topic :
+       {std::string_view(kafka::kOffsetsTopic), std::string_view(kafka::kTransactionsTopic),
+        std::string_view(controller::kPulsarCoordinatorTopic)}) {
+    const std::int32_t partitions = partition_count(cluster, std::string(topic));
+    for (std::int32_t index = 0; index < partitions; ++index) {
+      const std::optional<PartitionView> view = cluster.partition(topic, index);
+      if (view && view->leader >= 0 && !is_coordinator_ready(cluster, *view)) return false;
+    }
+  }
+  return true;
 }
 
 OpenTransactions::OpenTransactions(Cluster& cluster) : cluster_(cluster) {

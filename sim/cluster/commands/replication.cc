@@ -33,13 +33,10 @@ struct DiskSizeRequest : DiskRequest {
 // Returns why a command cannot act on the disk of a broker.
 std::optional<Failure> check_disk(const Context& context, std::int32_t broker, const std::string& name) {
   if (!context.cluster.has_broker(broker)) return no_broker(broker);
-  if (context.cluster.replication() != nullptr) return std::nullopt;
-  const Status allowed =
-      warn_or_refuse(context.cluster.kernel(), name,
-                     "The command '" + name +
-                         "' changes no data, because brokers only have disks with --log-kind replicated.");
-  if (allowed.ok()) return std::nullopt;
-  return invalid(message_of(allowed));
+  if (context.cluster.replication() != nullptr || context.cluster.options().is_recorded_by_0_9)
+    return std::nullopt;
+  return invalid("The command '" + name +
+                 "' would change no data, because brokers only have disks with --log-kind replicated.");
 }
 
 Result<Nothing> power_off(const Context& context, const DiskRequest& request) {

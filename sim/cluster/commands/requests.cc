@@ -1,6 +1,8 @@
 // The commands for the requests of Kafka clients: the request log, API versions and rejected requests.
+#include <algorithm>
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/shorthands.h"
+#include "sim/cluster/whole_lists.h"
 #include "sim/kafka/wire/api.h"
 
 namespace wt::cluster::commands {
@@ -9,11 +11,10 @@ namespace {
 constexpr std::int64_t kMaxApiKey = 127;
 constexpr std::int32_t kMaxApiVersion = 32'767;
 constexpr std::int64_t kMaxLoggedRequests = 1'000'000;
-constexpr std::int64_t kMaxListedRequests = 10'000;
 
 struct TrackRequestsRequest {
   bool on = true;
-  std::int64_t limit = 10'000;
+  std::int64_t limit = kafka::RequestLog::kDefaultLimit;
 
   void describe(Table& table) {
     table.name("TrackRequests");
@@ -45,7 +46,7 @@ struct RequestFilter {
   std::optional<std::string> client_id;
   std::optional<std::string> group;
   std::int64_t after = 0;
-  std::int64_t limit = kMaxListedRequests;
+  std::int64_t limit = kMaxLoggedRequests;
 
   void describe(Table& table) {
     table.name("RequestFilter");
@@ -56,7 +57,7 @@ struct RequestFilter {
     table.field("client_id", client_id, "Only requests with this client id.");
     table.field("group", group, "Only requests that name this group.");
     table.field("after", after, "Only requests with a higher `number`.").at_least(0);
-    table.field("limit", limit, "The greatest number of requests to return.").between(1, kMaxListedRequests);
+    table.field("limit", limit, "The greatest number of requests to return.").between(1, kMaxLoggedRequests);
   }
 
   bool matches(const kafka::SeenRequest& seen) const {
@@ -139,13 +140,35 @@ struct RequestList {
     table.name("RequestList");
     table.field("on", on, "Whether requests are being logged.");
     table.field("requests", requests, "The matching requests, oldest first.");
-    table.field("dropped", dropped, "How many requests the log has dropped because it was full.");
+    table.field("dropped", dropped,
+                "How many requests the log has dropped because it was full. They all precede `after`.");
     table.field("next_after", next_after,
                 "It is present when more requests match. Pass it as `after` to get them.");
   }
 };
 
+std::optional<Failure> check_request_list(Cluster& cluster, const RequestFilter& filter) {
+  const kafka::RequestLog& log = cluster.controls().requests;
+  if (!log.has_started())
+    return invalid("No request was logged. Call track_requests before the clients start.");
+  if (log.dropped() > 0 && static_cast<std::int64_t>(log.seen().front().number) - 1 > filter.after) {
+    return Failure{"incomplete", "The log has dropped the requests up to number " +
+                                     std::to_string(log.seen().front().number - 1) +
+                                     ". Raise the limit of track_requests, or call clear_requests earlier."};
+  }
+  const auto has_logged = [&log](std::string kafka::SeenRequest::*field, const std::string& name) {
+    return std::ranges::count(log.seen(), name, field) > 0;
+  };
+  Status named;
+  if (filter.client_id && !has_logged(&kafka::SeenRequest::client_id, *filter.client_id))
+    named.Update(check_client_name(cluster, *filter.client_id));
+  if (filter.group && !has_logged(&kafka::SeenRequest::group, *filter.group))
+    named.Update(check_group_name(cluster, *filter.group));
+  return named.ok() ? std::nullopt : std::optional(no_whole_list(named));
+}
+
 Result<RequestList> get_requests(const Context& context, const RequestFilter& filter) {
+  if (const std::optional<Failure> failure = check_request_list(context.cluster, filter)) return *failure;
   const kafka::RequestLog& log = context.cluster.controls().requests;
   RequestList out;
   out.on = log.on();

@@ -308,6 +308,7 @@ void RuleRequest::describe(Table& table) {
       .not_empty();
   table.field("restart", restart,
               "Whether `kill_client` and `pause_client` start another instance of the client's process.");
+  table.field("may_stay_unused", may_stay_unused, "Whether a test may pass although the rule never fires.");
 }
 
 Status check_new_rule(const json::object& fields) {
@@ -341,6 +342,7 @@ StatusOr<FaultRule> to_fault_rule(const RuleRequest& request) {
   rule.probability_ppm = static_cast<std::uint32_t>(request.probability_ppm);
   rule.target_broker = request.target_broker;
   rule.restart = request.restart;
+  rule.may_stay_unused = request.may_stay_unused;
   // To respond without an error is to handle the request as usual.
   if (rule.action == FaultAction::answer && request.steps.empty() && rule.error_code == 0)
     rule.action = rule.delay_ns > 0 ? FaultAction::delay : FaultAction::observe;

@@ -25,6 +25,7 @@ struct RuleRequest {
   std::int64_t probability_ppm = kPpmAlways;
   std::vector<RuleStep> steps;
   bool restart = false;
+  bool may_stay_unused = false;
   void describe(Table& table);
 };
 

@@ -22,7 +22,8 @@ struct AddedRule {
   void describe(Table& table) {
     table.name("AddedRule");
     table.field("rule", rule, "The id of the rule.");
-    table.field("warning", warning, "It is present when the rule is accepted although it can never act.");
+    table.field("warning", warning,
+                "Why the rule can never act. Only a recording of 0.9.0 or earlier can have such a rule.");
   }
 };
 
@@ -31,14 +32,15 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
   if (!rule.ok()) return invalid(message_of(rule.status()));
   if (request.target_broker >= 0 && !context.cluster.has_broker(request.target_broker))
     return no_broker(request.target_broker);
-  std::optional<std::string> warning = warning_about(context.cluster.options(), *rule);
+  std::optional<std::string> warning = why_idle(context.cluster.options(), *rule);
   if (const Status known = check_broker_filter(context.cluster, *rule); !known.ok())
     return invalid(message_of(known));
+  // A mistake in the rule itself has the more useful message.
+  if (warning && !context.cluster.options().is_recorded_by_0_9 && check_rule(*rule).ok())
+    return invalid(*warning);
   const StatusOr<RuleId> id = context.cluster.rules().add(std::move(*rule));
   if (!id.ok()) return invalid(std::string(message_of(id.status())) + point_hint(request.point));
-  AddedRule out{*id, std::move(warning)};
-  if (out.warning) warn(context.cluster.kernel(), request.point, *out.warning);
-  return out;
+  return AddedRule{*id, std::move(warning)};
 }
 
 struct RuleIdRequest {
@@ -89,6 +91,7 @@ Result<Nothing> release_fault_rule(const Context& context, const ReleaseRequest&
 Result<RuleState> get_rule(const Context& context, const RuleIdRequest& request) {
   const std::optional<FaultRules::RuleState> state = context.cluster.rules().state(request.id());
   if (!state) return no_rule(request.rule);
+  context.cluster.rules().note_read(request.id());
   return rule_state(*state);
 }
 
@@ -102,7 +105,9 @@ struct RuleList {
 };
 
 Result<RuleList> get_rules(const Context& context, const Nothing&) {
-  return RuleList{rule_states(context.cluster)};
+  RuleList out{rule_states(context.cluster)};
+  for (const RuleState& state : out.rules) context.cluster.rules().note_read(static_cast<RuleId>(state.rule));
+  return out;
 }
 
 struct PointDetails {

@@ -6,6 +6,7 @@
 #include "sim/cluster/commands/deliveries.h"
 #include "sim/cluster/commands/incidents.h"
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/commands/test_result.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/formats/text/utf8.h"
@@ -113,8 +114,9 @@ struct WarningList {
   void describe(Table& table) {
     table.name("WarningList");
     table.field("warnings", warnings, "The warnings in the order of their first occurrence.");
-    table.field("failures", failures,
-                "In strict mode, how often a warning could not be refused. Any such warning fails the run.");
+    table.field(
+        "failures", failures,
+        "How often a warning was an error that could not be refused. Any such warning fails the run.");
     table.field("last_failure", last_failure, "The error that the latest of those has become.");
   }
 };
@@ -127,7 +129,7 @@ Result<WarningList> get_warnings(const Context& context, const Nothing&) {
     out.warnings.push_back(
         {as_utf8(one.name), as_utf8(one.message), one.time_ns, static_cast<std::int64_t>(one.count)});
   out.failures = static_cast<std::int64_t>(warnings.failures());
-  if (out.failures > 0) out.last_failure = as_utf8(strict_refusal(warnings.last_failure()));
+  if (out.failures > 0) out.last_failure = as_utf8(warnings.last_failure());
   return out;
 }
 
@@ -296,6 +298,7 @@ Subject status_commands() {
               .route("GET", "/v1/finding"),
           query<&get_warnings>("warnings", "Returns what was accepted without effect, or is not implemented.")
               .route("GET", "/v1/warnings"),
+          test_result_query(),
           incidents_query(),
           deliveries_query(),
           acls_query(),

@@ -1,5 +1,6 @@
 // The queries for Pulsar's subscriptions.
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/whole_lists.h"
 #include "sim/controller/names.h"
 
 namespace wt::cluster::commands {
@@ -26,6 +27,8 @@ struct SubscriptionList {
 Result<SubscriptionList> get_subscriptions(const Context& context, const SubscriptionsRequest& request) {
   const std::optional<std::vector<SubscriptionView>> all = subscriptions_of(context.cluster, request.topic);
   if (!all) return no_topic(request.topic);
+  if (const Status whole = check_subscription_list(context.cluster, request.topic); !whole.ok())
+    return no_whole_list(whole);
   const std::string topic = controller::kafka_topic_name(request.topic);
   SubscriptionList out;
   for (const SubscriptionView& one : *all) out.subscriptions.push_back(subscription_state(topic, one));

@@ -1,6 +1,7 @@
 // The commands for the transactions of both protocols.
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/whole_lists.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -32,11 +33,12 @@ struct TransactionList {
 
   void describe(Table& table) {
     table.name("TransactionList");
-    table.field("transactions", transactions, "All transactional ids whose coordinator is up.");
+    table.field("transactions", transactions, "All transactional ids.");
   }
 };
 
 Result<TransactionList> get_transactions(const Context& context, const Nothing&) {
+  if (const Status whole = check_transaction_list(context.cluster); !whole.ok()) return no_whole_list(whole);
   TransactionList out;
   for (const std::string& id : transactional_ids(context.cluster)) {
     if (const auto found = find_transaction(context.cluster, id))

@@ -170,7 +170,7 @@ Status check_broker_filter(const Cluster& cluster, const FaultRule& rule) {
   return replays_earlier_release ? ok_status() : never("there is no broker " + std::to_string(*rule.broker));
 }
 
-std::optional<std::string> warning_about(const ClusterOptions& options, const FaultRule& rule) {
+std::optional<std::string> why_idle(const ClusterOptions& options, const FaultRule& rule) {
   if (rule.point == kRetiredFaultPoint)
     return "The rule never acts: no process passes the fault point '" + rule.point +
            "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
@@ -185,11 +185,11 @@ std::optional<std::string> warning_about(const ClusterOptions& options, const Fa
     return "The rule never acts: the fault point '" + rule.point + "' needs " +
            (is_quorum ? "a single controller." : "a quorum, such as --controllers 3.");
   if (!has_effect(rule))
-    return "The rule only counts its hits: the fault point '" + rule.point +
+    return "The rule never acts: the fault point '" + rule.point +
            "' has no partition whose leader could crash or move. Use 'crash' or 'crash_broker'.";
   const std::string lack = missing_target(options, rule);
   if (lack.empty()) return std::nullopt;
-  return "The rule has no effect: " + lack + ".";
+  return "The rule never acts: " + lack + ".";
 }
 
 std::string action_hint(std::string_view name) {

@@ -18,7 +18,7 @@ Status check_matchable(const json::object& fields);
 Status check_broker_filter(const Cluster& cluster, const FaultRule& rule);
 
 // Returns why a valid rule cannot act in such a cluster.
-std::optional<std::string> warning_about(const ClusterOptions& options, const FaultRule& rule);
+std::optional<std::string> why_idle(const ClusterOptions& options, const FaultRule& rule);
 
 // Each returns " Did you mean 'NAME'?" or an empty string. That of a known point is empty.
 std::string action_hint(std::string_view name);

@@ -18,7 +18,6 @@
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/options.h"
-#include "sim/kernel/leniency.h"
 #include "sim/kernel/warnings.h"
 #include "sim/registry/subjects.h"
 
@@ -216,9 +215,8 @@ class Loader : public std::enable_shared_from_this<Loader> {
           topics.size() > 1 ? absl::StrCat(" and of ", topics.size() - 1, " more") : "";
       const std::string sentence = absl::StrCat("Retention can delete loaded records of the topic '",
                                                 *topics.begin(), "'", others, ", because ", reason);
-      if (!restarts()) return warn_or_refuse(cluster_.kernel(), name, sentence);
-      warn_leniently(cluster_.kernel(), name, sentence);
-      return ok_status();
+      return warn_or_refuse(cluster_.kernel(), restarts() ? WarningKind::restart : WarningKind::partial_load,
+                            name, sentence);
     };
     Status status =
         warn_about("load.retention.ms", too_old, "they are older than retention.ms. Set that to -1.");

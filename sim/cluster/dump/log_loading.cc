@@ -170,7 +170,7 @@ Task<Status> load_log(Cluster& cluster, const PartitionName& name, StagedLog& lo
   for (formats::Entry& entry : std::exchange(log.entries(), {})) {
     if (!log.has_offsets()) entry.header.base_offset += former_end;
     if (entry.header.leader_epoch == formats::kNoLeaderEpoch)
-      entry.header.is_loaded = !cluster.options().loads_as_recorded;
+      entry.header.is_loaded = !cluster.options().is_recorded_by_0_9;
     entries.push_back(std::move(entry));
   }
   Status status = co_await append_entries(*partition, entries);

@@ -13,7 +13,6 @@
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
-#include "sim/kernel/leniency.h"
 #include "sim/kernel/warnings.h"
 #include "sim/pulsar/topics/names.h"
 
@@ -193,9 +192,9 @@ class MetadataPlanner {
 
   void warn_about(std::int64_t line, std::string_view name, const std::string& sentence) {
     if (!status_.ok()) return;
-    if (contents_.cluster && contents_.restart != Restart::none)
-      return warn_leniently(cluster_.kernel(), std::string(name), sentence);
-    const Status refused = warn_or_refuse(cluster_.kernel(), name, sentence);
+    const bool restarts = contents_.cluster && contents_.restart != Restart::none;
+    const Status refused = warn_or_refuse(
+        cluster_.kernel(), restarts ? WarningKind::restart : WarningKind::ignored_setting, name, sentence);
     if (!refused.ok()) status_ = refuse_line(line, message_of(refused));
   }
 

@@ -48,7 +48,7 @@ struct ParserOptions {
   std::optional<std::string> key_separator{};  // With it, each line has a key and a value for that topic.
   std::function<bool(const std::string&)>
       has_topic{};              // With it, dotted names reach the topics of a cluster.
-  bool is_as_recorded = false;  // See ClusterOptions::loads_as_recorded.
+  bool is_as_recorded = false;  // See ClusterOptions::is_recorded_by_0_9.
 };
 
 using PartitionName = std::pair<std::string, std::int32_t>;

@@ -5,7 +5,7 @@
 #include "sim/cluster/commands/record_bytes.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/formats/text/utf8.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::cluster::dump {
 namespace {
@@ -56,21 +56,19 @@ Status warn_of_contents(Cluster& cluster, const registry::Subjects& subjects, co
   const char* const advice = " Load the response of their registry's GET /schemas first.";
   for (const auto& [name, log] : contents.logs) {
     if (name.first == "_schemas")
-      warn_leniently(
-          kernel, "load._schemas",
-          absl::StrCat("The records of the topic '_schemas' do not fill the schema registry.", advice));
+      warn(kernel, WarningKind::partial_load, "load._schemas",
+           absl::StrCat("The records of the topic '_schemas' do not fill the schema registry.", advice));
     for (const std::string& framing : log.framings()) {
       const std::optional<std::string> missing = commands::missing_schema(subjects, framing);
       if (!missing) continue;
-      warn_leniently(
-          kernel, "load.schema." + name.first,
-          absl::StrCat("Loaded records of the topic '", name.first, "' seem to need the schema with the ",
-                       *missing, ", which the registry lacks.", advice));
+      warn(kernel, WarningKind::partial_load, "load.schema." + name.first,
+           absl::StrCat("Loaded records of the topic '", name.first, "' seem to need the schema with the ",
+                        *missing, ", which the registry lacks.", advice));
     }
   }
   if (contents.ignored_fields.empty()) return ok_status();
   const std::string names = as_utf8(absl::StrJoin(contents.ignored_fields, ", "));
-  return warn_or_refuse(kernel, "load.fields." + names,
+  return warn_or_refuse(kernel, WarningKind::partial_load, "load.fields." + names,
                         "The load ignores these fields of the file: " + names + ".");
 }
 

@@ -168,7 +168,7 @@ Task<Reply> handle_alter_client_quotas(RequestContext& context) {
     for (const auto& op : entry.ops) {
       if (!op.value_bits || op.key != "request_percentage") continue;
       const std::string sentence = "The quota '" + op.key + "' is stored, but it is not enforced.";
-      if (!warn_or_refuse(context.process.kernel(), op.key, sentence).ok())
+      if (!warn_or_refuse(context.process.kernel(), WarningKind::ignored_setting, op.key, sentence).ok())
         co_return error_reply(context, ErrorCode::kInvalidRequest);
     }
   }

@@ -4,7 +4,7 @@
 
 #include "sim/broker/isolation.h"
 #include "sim/controller/names.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::kafka {
 

@@ -24,9 +24,9 @@
 #include "sim/kernel/finished_by.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/leniency.h"
 #include "sim/kernel/refusals.h"
 #include "sim/kernel/sync.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::kafka {
 namespace {
@@ -180,7 +180,8 @@ std::optional<PartitionAnswer> refuse_second_name(const RequestContext& context,
   answer.error_message =
       "An idempotent producer writes to " + found.topic +
       " under two forms of that name, so its sequence numbers collide. Use one form in each producer.";
-  warn_leniently(context.process.kernel(), "kafka.names." + found.topic, *answer.error_message);
+  warn(context.process.kernel(), WarningKind::ambiguous_name, "kafka.names." + found.topic,
+       *answer.error_message);
   return answer;
 }
 
@@ -582,11 +583,11 @@ Slice ProduceNow::carry_out(ConnectionId connection, ByteWriter& scratch) {
   PartitionAnswer answer = answer_of(result, request_.partition);
   if (result.refusal == broker::Refusal::none) {
     count_traffic(broker_, found_, connection, form_.header.record_count, request_.records);
-    is_stored_ = true;
     return write_single_answer(request_, answer, scratch);
   }
   explain_refusal(broker_.process(), *found_.partition, form_.header, result, answer.error_code);
   trace_produce_outcome(broker_, request_.client_id, found_.topic, answer);
+  error_ = answer.error_code;
   ProduceResponse response;
   add_leader_hint(broker_, request_.version, found_, answer, response);
   auto& answers = response.responses.emplace_back();

@@ -25,14 +25,15 @@ class ProduceNow {
   // Does what handle_produce() does; gives the frame of its answer.
   Slice carry_out(ConnectionId connection, ByteWriter& scratch);
   // After carry_out(), whether the answer is a success. A refusal has been traced.
-  bool is_stored() const noexcept { return is_stored_; }
+  bool is_stored() const noexcept { return error_ == ErrorCode::kNone; }
+  ErrorCode error() const noexcept { return error_; }
 
  private:
   broker::Broker& broker_;
   const SingleProduce& request_;
   const broker::Found found_;
   const formats::BatchVerdict form_;
-  bool is_stored_ = false;
+  ErrorCode error_ = ErrorCode::kNone;
 };
 
 }  // namespace wt::kafka

@@ -13,8 +13,8 @@
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/sasl.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/leniency.h"
 #include "sim/kernel/refusals.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::kafka {
 namespace {

@@ -6,6 +6,7 @@
 namespace wt::kafka {
 
 void RequestLog::start(std::size_t limit) {
+  has_started_ = true;
   limit_ = limit;
   while (seen_.size() > limit_) {
     seen_.pop_front();

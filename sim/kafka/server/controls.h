@@ -36,7 +36,10 @@ struct SeenRequest {
 // Off until somebody asks for it; then the last `limit` requests.
 class RequestLog {
  public:
+  static constexpr std::size_t kDefaultLimit = 10'000;
+
   bool on() const noexcept { return limit_ > 0; }
+  bool has_started() const noexcept { return has_started_; }
   void start(std::size_t limit);
   // Keeps what was seen.
   void stop() noexcept { limit_ = 0; }
@@ -49,6 +52,7 @@ class RequestLog {
 
  private:
   std::size_t limit_ = 0;
+  bool has_started_ = false;
   std::uint64_t last_ = 0;
   std::uint64_t dropped_ = 0;  // to make room
   std::deque<SeenRequest> seen_;

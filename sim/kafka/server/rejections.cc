@@ -71,21 +71,23 @@ FoundError own_error(const schema::Table& table, const void* object) {
   return found;
 }
 
-FoundError find_error(const schema::Table& table, const void* object) {
+FoundError find_error(const schema::Table& table, const void* object, bool (*is_wanted)(ErrorCode)) {
   for (const schema::Field& field : table.all()) {
     const void* value = schema::value_of(field, object);
     if (value == nullptr) continue;
-    if (field.hint == schema::Hint::kErrorCode && field.array == nullptr && schema::load_16(value) != 0)
-      return own_error(table, object);
+    if (field.hint == schema::Hint::kErrorCode && field.array == nullptr && schema::load_16(value) != 0) {
+      const FoundError own = own_error(table, object);
+      if (is_wanted == nullptr || is_wanted(own.code)) return own;
+    }
     if (field.type != schema::FieldType::kStruct) continue;
     if (field.array == nullptr) {
-      const FoundError found = find_error(*field.element, value);
+      const FoundError found = find_error(*field.element, value, is_wanted);
       if (found.code != ErrorCode::kNone) return found;
       continue;
     }
     const schema::Elements elements = schema::elements_of(field, value);
     for (std::size_t i = 0; i < elements.count; ++i) {
-      const FoundError found = find_error(*field.element, elements[i]);
+      const FoundError found = find_error(*field.element, elements[i], is_wanted);
       if (found.code != ErrorCode::kNone) return found;
     }
   }
@@ -102,8 +104,11 @@ std::int16_t producer_epoch_in(const schema::AnyMessage& request) {
 void trace_stale_producer(const RequestContext& context, const Reply& reply) {
   std::optional<ClaimedEpoch> claimed = claimed_epoch(context.request.body);
   if (!claimed || !reply.body) return;
-  const ErrorCode code = first_error(reply.body.table(), reply.body.object());
-  if (code != ErrorCode::kProducerFenced && code != ErrorCode::kInvalidProducerEpoch) return;
+  const ErrorCode code =
+      find_error(reply.body.table(), reply.body.object(), [](ErrorCode error) {
+        return error == ErrorCode::kProducerFenced || error == ErrorCode::kInvalidProducerEpoch;
+      }).code;
+  if (code == ErrorCode::kNone) return;
   claimed->epoch = producer_epoch_in(context.request.body);
   if (claimed->epoch < 0) return;
   Process& process = context.process;

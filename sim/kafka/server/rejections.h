@@ -18,8 +18,8 @@ struct FoundError {
 
 // Returns the error of this struct itself, and not of those in it.
 FoundError own_error(const schema::Table& table, const void* object);
-// Returns the first error in a message, wherever it is.
-FoundError find_error(const schema::Table& table, const void* object);
+// Returns the first error in a message, wherever it is, or the first that `is_wanted`.
+FoundError find_error(const schema::Table& table, const void* object, bool (*is_wanted)(ErrorCode) = nullptr);
 inline ErrorCode first_error(const schema::Table& table, const void* object) {
   return find_error(table, object).code;
 }

@@ -291,7 +291,7 @@ bool KafkaServer::is_permitted(const ConnectionState& connection, const ProduceN
 // for all else.
 bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame) {
   Controls* controls = service_.controls();
-  if (controls == nullptr || controls->requests.on() || process_.kernel().observers().need_every_request() ||
+  if (controls == nullptr || process_.kernel().observers().need_every_request() ||
       broker_.rules().armed(FaultPath::kafka))
     return false;
   if (!broker_.image().quotas().empty()) return false;
@@ -308,6 +308,21 @@ bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connecti
   if (produce.is_stored())
     trace_served(process_, {request->client_id, "Produce", produce.topic(), request->partition}, kOperation);
   process_.trace("kafka.answer"_label, connection.id, kProduceKey, answer.size());
+  if (controls->requests.on()) {
+    controls->requests.add({.time_ns = process_.now(),
+                            .broker = broker_.id(),
+                            .connection = connection.id,
+                            .api_key = kProduceKey,
+                            .api_version = request->version,
+                            .correlation_id = request->correlation_id,
+                            .client_id = std::string(request->client_id),
+                            .topic = std::string(produce.topic()),
+                            .partition = request->partition,
+                            .group = {},
+                            .transactional_id = std::string(request->transactional_id.value_or("")),
+                            .denials = {},
+                            .error = produce.error()});
+  }
   stream.write_one(std::move(answer));
   ++controls->answered_now;
   return true;
@@ -463,7 +478,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     // In the profile's list, not built yet: the client is told that it cannot have it.
     refuse(context.connection, "kafka.refused.unimplemented"_label, context.request.api->key);
     const std::string api_name = context.request.api->name;
-    warn(context.broker.process().kernel(), api_name,
+    warn(context.broker.process().kernel(), WarningKind::unimplemented, api_name,
          "A client uses the Kafka API " + api_name + ", which Wavetank does not implement.");
     co_return error_reply(context, ErrorCode::kUnsupportedVersion);
   }

@@ -7,7 +7,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/kafka/wire/traits.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::kafka {
 
@@ -44,9 +44,10 @@ void warn_of_partition_name(broker::Broker& broker, std::string_view name) {
   const std::optional<controller::PartitionName> split = controller::split_partition_name(name);
   const controller::TopicState* const topic = split ? broker.image().topic(split->topic) : nullptr;
   if (topic == nullptr || split->partition >= topic->partition_count()) return;
-  warn_leniently(broker.process().kernel(), std::string(broker::kInteropWarningPrefix) + "partition_name",
-                 "A Kafka client asks for the topic " + std::string(name) +
-                     ". KoP would serve that partition, but Wavetank does so only for partition 0.");
+  warn(broker.process().kernel(), WarningKind::interop,
+       std::string(broker::kInteropWarningPrefix) + "partition_name",
+       "A Kafka client asks for the topic " + std::string(name) +
+           ". KoP would serve that partition, but Wavetank does so only for partition 0.");
 }
 
 std::vector<std::string> spellings_of(std::string_view name) {

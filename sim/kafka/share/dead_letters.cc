@@ -148,7 +148,7 @@ DeadLetterQueues::DeadLetterQueues(broker::Broker& broker, broker::Peers& peers)
 }
 
 void DeadLetterQueues::warn_of_loss(const Job& job, const std::string& why) {
-  warn(broker_.process().kernel(), "dead letters of " + job.group,
+  warn(broker_.process().kernel(), WarningKind::dropped_dead_letter, "dead letters of " + job.group,
        absl::StrCat("The share group '", job.group, "' has dropped a record instead of writing it to '",
                     job.topic, "', because ", why, "."));
 }

@@ -4,8 +4,8 @@
 #include "sim/kafka/transactions/peer_requests.h"
 #include "sim/kafka/transactions/shard.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/leniency.h"
 #include "sim/kernel/probe.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::kafka {
 namespace {

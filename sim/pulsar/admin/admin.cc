@@ -122,7 +122,7 @@ Task<http::Response> Admin::run(const http::Request& request, bool from_broker) 
   if (const std::string_view subject = unimplemented_subject(request, match.route != nullptr);
       !subject.empty()) {
     const std::string reason = unimplemented_reason(subject, request);
-    warn(process_.kernel(), "Pulsar admin API: " + std::string(subject), reason);
+    warn(process_.kernel(), WarningKind::unimplemented, "Pulsar admin API: " + std::string(subject), reason);
     co_return refuse(501, reason);
   }
   if (match.route == nullptr) co_return error_page(match.other_method ? 405 : 404);

@@ -92,7 +92,8 @@ Task<http::Response> write_setting(Admin& admin, const Call& call, std::optional
   // A real broker stores a value of the wrong type as well.
   if (value && !warning) warning = setting_error(*def, *value);
   if (warning) {
-    const Status status = warn_or_refuse(admin.process().kernel(), def->name, *warning);
+    const Status status =
+        warn_or_refuse(admin.process().kernel(), WarningKind::ignored_setting, def->name, *warning);
     if (!status.ok()) co_return refuse(412, message_of(status));
   }
   AlterPolicies request;

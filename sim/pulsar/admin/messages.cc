@@ -1,7 +1,7 @@
 // Single messages of a topic: looked at without a subscription's taking notice.
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/admin/entry_response.h"
 #include "sim/pulsar/topics/positions.h"

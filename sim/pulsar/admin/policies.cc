@@ -193,8 +193,8 @@ Task<http::Response> write_bookies(Admin& admin, const Call& call, std::string v
 Task<http::Response> set_bookies(Admin& admin, const Call& call) {
   std::optional<std::string> value = in_form(call.request.body, kBookieForm);
   if (!value) co_return unreadable();
-  const Status status = warn_or_refuse(admin.process().kernel(), "bookieAffinity",
-                                       "The Pulsar policy 'bookieAffinity' has no effect.");
+  const Status status = warn_or_refuse(admin.process().kernel(), WarningKind::ignored_setting,
+                                       "bookieAffinity", "The Pulsar policy 'bookieAffinity' has no effect.");
   if (!status.ok()) co_return refuse(412, message_of(status));
   http::Response response = co_await write_bookies(admin, call, std::move(*value));
   co_return response;

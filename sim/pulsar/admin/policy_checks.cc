@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/policies/limits.h"
 
 namespace wt::pulsar {
@@ -171,7 +171,8 @@ std::optional<http::Response> warn_about_policy(Admin& admin, const PolicyRow& r
                                                 std::string_view json, const std::string& value) {
   const std::optional<std::string> warning = policy_warning(row, json, value, admin.cluster_name());
   if (!warning) return std::nullopt;
-  const Status status = warn_or_refuse(admin.process().kernel(), name, *warning);
+  const Status status =
+      warn_or_refuse(admin.process().kernel(), WarningKind::ignored_setting, name, *warning);
   if (status.ok()) return std::nullopt;
   return refuse(412, message_of(status));
 }
@@ -195,7 +196,7 @@ std::optional<http::Response> take_description(Admin& admin, const json_text::Ob
   const json_text::Object access = members_of(description, "auth_policies");
   if (!members_of(access, "destination_auth").empty()) {
     const std::string reason = "Wavetank does not implement permissions on topics that do not exist yet.";
-    warn_leniently(admin.process().kernel(), "Pulsar admin API: destination_auth", reason);
+    warn(admin.process().kernel(), WarningKind::unimplemented, "Pulsar admin API: destination_auth", reason);
     return refuse(501, reason);
   }
   if (auto refusal = take_grants(members_of(access, "namespace_auth"), controller::kRolePolicy, changes))

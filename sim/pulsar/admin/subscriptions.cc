@@ -79,7 +79,7 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
   if (body && !body->empty()) given = json_text::read_object(*body);
   if (!body || (!body->empty() && !given)) co_return unreadable();
   if (call.flag("replicated")) {
-    const Status status = warn_or_refuse(admin.process().kernel(), "replicated",
+    const Status status = warn_or_refuse(admin.process().kernel(), WarningKind::ignored_setting, "replicated",
                                          "A replicated Pulsar subscription is an ordinary one here.");
     if (!status.ok()) co_return refuse(412, message_of(status));
   }

@@ -3,7 +3,7 @@
 #include "sim/controller/names.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/admin/unimplemented.h"
 #include "sim/pulsar/policies/policies.h"

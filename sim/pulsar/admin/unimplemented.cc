@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/formats/http/path_pattern.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/admin/route.h"
 
 namespace wt::pulsar {
@@ -78,7 +78,7 @@ std::string unimplemented_reason(std::string_view subject, const http::Request& 
 
 http::Response refuse_unlike_pulsar(Kernel& kernel, std::string_view subject, const http::Request& request) {
   const std::string reason = unimplemented_reason(subject, request);
-  warn_leniently(kernel, "Pulsar admin API: " + std::string(subject), reason);
+  warn(kernel, WarningKind::unimplemented, "Pulsar admin API: " + std::string(subject), reason);
   return refuse(501, reason);
 }
 

@@ -8,7 +8,7 @@
 #include "sim/controller/names.h"
 #include "sim/formats/records/kafka_view.h"
 #include "sim/formats/records/record.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/border/rules.h"
 
 namespace wt::pulsar {

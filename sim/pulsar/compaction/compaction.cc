@@ -8,7 +8,7 @@
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/hash.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/compaction/survivors.h"
 #include "sim/pulsar/events.h"
 #include "sim/pulsar/topics/positions.h"

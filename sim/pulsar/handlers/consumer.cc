@@ -4,7 +4,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/hash.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/connection.h"

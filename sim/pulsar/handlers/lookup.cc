@@ -3,7 +3,7 @@
 #include "sim/controller/policies.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/hash.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/events.h"
 #include "sim/pulsar/handlers/connection.h"

@@ -4,7 +4,7 @@
 #include "sim/formats/crc32c.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/border/pulsar_clients.h"
 #include "sim/pulsar/events.h"
 #include "sim/pulsar/handlers/connection.h"

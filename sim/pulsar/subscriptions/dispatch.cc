@@ -5,7 +5,7 @@
 #include "sim/broker/isolation.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/subscriptions/subscription.h"
 #include "sim/pulsar/subscriptions/views.h"
@@ -280,7 +280,7 @@ bool Subscription::send_entry(const formats::Entry& entry) {
   const std::shared_ptr<const EntryViews> shown = views_->of(entry);
   reading_ = nullptr;
   if (shown->views.empty() && formats::is_too_large_for_pulsar(entry)) {
-    warn(process_.kernel(), "pulsar.conversion." + partition_->identity().topic,
+    warn(process_.kernel(), WarningKind::skipped_records, "pulsar.conversion." + partition_->identity().topic,
          "Pulsar consumers skip the Kafka batch at offset " + std::to_string(entry.header.base_offset) +
              " of " + partition_->identity().name() + ", because it unpacks to more than 64 MiB.");
   }

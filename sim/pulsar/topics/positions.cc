@@ -2,7 +2,7 @@
 
 #include "sim/broker/isolation.h"
 #include "sim/formats/records/pulsar_entry.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/subscriptions/views.h"
 
 namespace wt::pulsar {

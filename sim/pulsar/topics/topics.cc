@@ -6,7 +6,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/leniency.h"
+#include "sim/kernel/warnings.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/policies/care_needs.h"
 #include "sim/stream/keys.h"

@@ -77,8 +77,8 @@ def main() -> None:
     print(f"{'':28}{'rate':>10}" + "".join(f"{name:>10}" for name in 2 * list(EVENTS.values())))
     for name, servers, load in loads:
         rounds = [[measure(start, load) for start in servers.values()] for _ in range(options.rounds)]
-        for server, results in zip(servers, zip(*rounds)):
-            rate, *counts = map(statistics.median, zip(*results))
+        for server, results in zip(servers, zip(*rounds, strict=False), strict=False):
+            rate, *counts = map(statistics.median, zip(*results, strict=False))
             print(f"{name + ', ' + server:28}{rate:10.0f}" + "".join(f"{count:10.3f}" for count in counts))
 
 

@@ -121,7 +121,8 @@ def kind_rows(options: argparse.Namespace, goals: list[Goal]) -> list[list[str]]
 
     def add(what: str, pairs: list[list[float]], bound: str, limit: float) -> None:
         ratio = statistics.median(replicated / shared for replicated, shared in pairs)
-        rows.append([what, *(table.number(statistics.median(side), 0) for side in zip(*pairs)), table.number(ratio)])
+        sides = (table.number(statistics.median(side), 0) for side in zip(*pairs, strict=True))
+        rows.append([what, *sides, table.number(ratio)])
         goals.append((what, ratio, bound, limit))
 
     kinds = ("replicated", "shared")

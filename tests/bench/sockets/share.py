@@ -82,7 +82,7 @@ def main() -> None:
                 results[name].append(consume(server.bootstrap, server.pids[0], f"round-{number}", records))
     print(f"| Server | Records per second (median of {ROUNDS}) | Server CPU per record, µs |\n|---|---|---|")
     for name, rounds in results.items():
-        rates, costs = zip(*rounds)
+        rates, costs = zip(*rounds, strict=False)
         print(f"| {name} | {statistics.median(rates):.0f} | {statistics.median(costs):.3f} |")
 
 

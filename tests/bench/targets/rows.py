@@ -125,7 +125,7 @@ def against_baseline(name: str, make: Callable[[], searches.Service], options: O
     for what, words, limits in (("a complete verdict", (), (1, 1.7)), ("one fault", (repeat,), (0.5, None))):
         rounds = [[searches.search(one, service, *words) for one in programs]
                   for _ in range(min(options.rounds, SEARCH_ROUNDS))]
-        for (kind, field), limit in zip((("wall", "seconds"), ("CPU", "cpu_seconds")), limits):
+        for (kind, field), limit in zip((("wall", "seconds"), ("CPU", "cpu_seconds")), limits, strict=False):
             own, other = (statistics.median(getattr(pair[side], field) for pair in rounds) for side in (0, 1))
             yield Row(f"{kind} time of {what} ÷ the baseline's, {name} with PostgreSQL", own / other,
                       f"{own:.1f} / {other:.1f} s, {rounds[0][0].faults()} / {rounds[0][1].faults()}", at_most=limit)
@@ -266,7 +266,7 @@ def go(options: Options) -> Iterator[Row]:
     start = runner.go(os.path.join(options.cache, "start"), program(options))
     # A process is short and has only one first test, so a round has four processes.
     medians = runner.measure(start, ("wavetank", "kfake"), runner.ROUNDS, 4 * options.rounds)
-    for test, own, peer in zip(("first test", "each further test"), medians["wavetank"], medians["kfake"]):
+    for test, own, peer in zip(("first test", "each further test"), medians["wavetank"], medians["kfake"], strict=True):
         yield Row(f"Go's time to the first record ÷ kfake's, {test}", own / peer, f"{own:.1f} / {peer:.1f} ms",
                   at_most=1.2)
 

@@ -85,7 +85,7 @@ def relay(runtime: str, design: str) -> Service:
 def pipeline(length: int, *options: str) -> Service:
     """Returns services that pass each record on, from `input` to `output`."""
     topics = ["input", *(f"stage{number}" for number in range(1, length)), "output"]
-    first, *others = (python("systems.courier", *pair) for pair in zip(topics, topics[1:]))
+    first, *others = (python("systems.courier", *pair) for pair in zip(topics, topics[1:], strict=False))
     return Service(first, [*(f"--topic={topic}:3" for topic in topics[1:-1]),
                            *(f"--service={command}" for command in others), *options])
 

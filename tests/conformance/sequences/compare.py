@@ -49,7 +49,7 @@ class Result:
         if not self.verdict.unlisted:
             return "listed" if self.verdict.listed else "equal"
         # The reference itself must give the response that differed, and some two plays must agree to their end.
-        references, subjects = zip(*self.attempts)
+        references, subjects = zip(*self.attempts, strict=False)
         varies = any(judge(reference, subjects[0]).steps > self.verdict.steps for reference in references[1:])
         agrees = varies and any(not judge(*pair).unlisted for pair in itertools.product(references, subjects))
         return "not repeatable" if agrees else "unlisted"
@@ -103,7 +103,7 @@ def report(results):
 
 def write_transcripts(results, folder):
     for result in results:
-        for side, steps in zip(("expected", "got"), result.attempts[0]):
+        for side, steps in zip(("expected", "got"), result.attempts[0], strict=False):
             lines = "".join(json.dumps(vars(step)) + "\n" for step in steps)
             (folder / f"{result.sequence.seed}.{side}.jsonl").write_text(lines)
 

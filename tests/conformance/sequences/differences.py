@@ -117,7 +117,7 @@ def _unequal_fields(path, expected, got):
         for name in expected:
             yield from _unequal_fields(f"{path}.{name}", expected[name], got[name])
     elif isinstance(expected, list) and isinstance(got, list) and len(expected) == len(got):
-        for pair in zip(expected, got):
+        for pair in zip(expected, got, strict=False):
             yield from _unequal_fields(path, *pair)
     elif expected != got:
         yield path, expected, got

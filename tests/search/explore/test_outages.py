@@ -14,7 +14,7 @@ sys.path.insert(0, str(HERE.parents[1] / "interop"))
 
 import clients  # noqa: E402 (It needs the path above.)
 
-CLIENT = clients.Python(str(HERE / "outages"), "confluent-kafka==2.16.1", "pulsar-client==3.13.0")
+CLIENT = clients.Python(str(HERE / "outages"), "confluent-kafka==2.16.2", "pulsar-client==3.13.0")
 WRITE, COMMIT = "Produce invoices by billing", "OffsetCommit orders by billing"
 IDLE_EVICTION = "evict before Heartbeat billing by billing #3"
 SURVIVED = {"passed", "redelivered"}

@@ -25,6 +25,8 @@ int main(int count, char** /*arguments*/) {
   const auto producer = wt::test::create_client<RdKafka::Producer, RdKafka::DeliveryReportCb>(
       {{"bootstrap.servers", address == nullptr ? "" : address}}, "dr_cb", &shop);
   wt::test::produce_and_flush(*producer, "orders", "tea");
-  while (count > 1) producer->poll(1000);
+  if (count > 1) {
+    for (;;) producer->poll(1000);
+  }
   return shop.has_failed ? 1 : 0;
 }

@@ -62,7 +62,7 @@ class Tools(Inside):
     def build_shop(self, compiler, *flags):
         if not shutil.which(compiler):
             self.skipTest(f"it needs {compiler}")
-        self.outside(compiler, "-std=c++20", f"-I{ROOT}", *flags, "-c", HERE / "shop.cc")
+        self.outside(compiler, "-std=c++23", f"-I{ROOT}", *flags, "-c", HERE / "shop.cc")
         self.outside(compiler, *flags, "shop.o", "-lrdkafka++", "-o", "shop")
 
     def search(self, *options):
@@ -70,7 +70,7 @@ class Tools(Inside):
 
     def run_campaign(self):
         self.write({"campaign.cc": CAMPAIGN})
-        self.outside("c++", "-std=c++20", f'-DSHOP="{self.folder}/shop"', "campaign.cc", *LIBRARY, "-o", "campaign")
+        self.outside("c++", "-std=c++23", f'-DSHOP="{self.folder}/shop"', "campaign.cc", *LIBRARY, "-o", "campaign")
         self.outside("./campaign")
 
     def failures_by_gcov(self):
@@ -81,9 +81,9 @@ class Tools(Inside):
 
     def failures_by_llvm_cov(self):
         profiles = list(self.folder.glob("data/*.profraw"))
-        self.outside("llvm-profdata-19", "merge", *profiles, "-o", "all.profdata")
+        self.outside("llvm-profdata-22", "merge", *profiles, "-o", "all.profdata")
         shutil.rmtree(self.folder / "data")
-        shown = self.outside("llvm-cov-19", "show", "shop", "-instr-profile=all.profdata").stdout
+        shown = self.outside("llvm-cov-22", "show", "shop", "-instr-profile=all.profdata").stdout
         return int(re.search(r"\| *(\d+)\|.*The tests look", shown)[1])
 
     def check_counts(self, failures):
@@ -98,10 +98,10 @@ class Tools(Inside):
         self.check_counts(self.failures_by_gcov)
 
     def test_llvm_cov_adds_up(self):
-        if not shutil.which("llvm-cov-19"):
-            self.skipTest("it needs llvm-cov-19")
+        if not shutil.which("llvm-cov-22"):
+            self.skipTest("it needs llvm-cov-22")
         self.environment["LLVM_PROFILE_FILE"] = "data/shop.profraw"
-        self.build_shop("clang++-19", "-fprofile-instr-generate", "-fcoverage-mapping")
+        self.build_shop("clang++-22", "-fprofile-instr-generate", "-fcoverage-mapping")
         self.check_counts(self.failures_by_llvm_cov)
 
     @unittest.skipUnless(shutil.which("gdb"), "it needs gdb")
@@ -125,7 +125,7 @@ class Bridge(Inside):
             subprocess.run(["micromamba", "create", "-qy", "-p", clients, "-c", "conda-forge", "--file",
                             ROOT / "tools/lint/conda.txt"], check=True)
             (clients / "installed").touch()
-        self.outside("c++", "-std=c++20", f"-I{ROOT}", "-idirafter", clients / "include", HERE / "bridge_test.cc",
+        self.outside("c++", "-std=c++23", f"-I{ROOT}", "-idirafter", clients / "include", HERE / "bridge_test.cc",
                      ROOT / "tests/catch_main.cc", *LIBRARY, "-lrapidcheck", clients / "lib/libpulsar.so",
                      clients / "lib/librdkafka++.so", f"-Wl,-rpath,{clients}/lib,--allow-shlib-undefined",
                      "-o", "bridge")

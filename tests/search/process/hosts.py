@@ -56,7 +56,7 @@ def main():
         differences = 0
         for name, change in changes.items():
             lines = courses(**{"command": command, "seeds": options.seeds, **change})
-            same = sum(line == other for line, other in zip(lines, expected))
+            same = sum(line == other for line, other in zip(lines, expected, strict=False))
             print(f"{name}: {same} of {len(expected)} seeds repeat", flush=True)
             differences += len(expected) - same
         if options.runtime == "go":

@@ -19,7 +19,7 @@ class StaticGo(clients.Go):
 # A design has a faulty twin, unless it is in WITHOUT_TWIN.
 RUNTIMES = {
     "native": (clients.Built(f"{HERE}/native", "process_billing"), ["relay", "pool", "buffer", "transact"]),
-    "python": (clients.Python(f"{HERE}/python", "confluent-kafka==2.16.1", "pulsar-client==3.13.0"),
+    "python": (clients.Python(f"{HERE}/python", "confluent-kafka==2.16.2", "pulsar-client==3.13.0"),
                ["pool", "deduplicate", "bridge"]),
     "rust": (clients.Rust(f"{HERE}/rust"), ["relay"]),
     "go": (clients.Go(f"{HERE}/go"), ["pool"]),

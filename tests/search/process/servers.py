@@ -13,7 +13,7 @@ import tempfile
 
 from runtimes import HERE, clients
 
-PACKAGES = ["confluent-kafka==2.16.1", "gunicorn==27.0.1", "psutil==7.2.2", "pymysql==1.2.4", "redis==8.2.1"]
+PACKAGES = ["confluent-kafka==2.16.2", "gunicorn==27.0.1", "psutil==7.2.2", "pymysql==1.2.4", "redis==8.2.1"]
 BIN = os.path.join(clients.BUILD, "bin")
 SEEDS = ("1", "2")
 

@@ -189,17 +189,14 @@ TEST_CASE("A campaign that has no fault to try is inconclusive") {
   CHECK_THROWS_WITH(campaign.faults(does_nothing), Catch::Contains("has no fault to try"));
 }
 
-TEST_CASE("A strict campaign accepts neither a misspelt fault nor a rule without an action") {
+TEST_CASE("A campaign accepts neither a misspelt fault nor a rule without an action") {
   sim::Campaign campaign;
   campaign.explain = false;
   const auto forgets_action = [](sim::Run& run) { (void)run.cluster().on("kafka.request.received"); };
-  CHECK(campaign.run_with(forgets_action, {}).ok());
-  CHECK(campaign.run_with(send_few_orders, {refused_send(1), {"forgts", "", 1}}).ok());
-  campaign.cluster.strict = true;
-  const sim::Result result = campaign.run_with(forgets_action, {});
-  REQUIRE(result.failures.size() == 1);
-  CHECK(result.failures.front().check == "strict");
-  CHECK_THROWS_WITH(campaign.run_with(send_few_orders, {{"forgts", "", 1}}), Catch::Contains("'forgts'"));
+  CHECK(campaign.run_with(forgets_action, {}).failures.at(0).check == "warning");
+  const sim::Result result = campaign.run_with(send_few_orders, {refused_send(1), {"forgts", "", 1}});
+  CHECK(result.failures.at(0).check == "inconclusive");
+  CHECK_THAT(result.report(), Catch::Contains("'forgts'"));
   REQUIRE_FALSE(campaign.faults(send_few_orders).empty());
   CHECK(campaign.run_with(send_few_orders, {refused_send(9), forgetting()}).unreached.size() == 2);
 }

@@ -8,6 +8,8 @@
 namespace merge_test {
 
 using namespace wt::harness::cli;
+using wt::harness::kExitDamaged;
+using wt::harness::kExitUnsafe;
 
 namespace {
 

@@ -30,6 +30,10 @@ namespace program_test {
 
 using namespace wt;
 using namespace wt::harness::cli;
+using wt::harness::kExitDamaged;
+using wt::harness::kExitDifference;
+using wt::harness::kExitMissed;
+using wt::harness::kExitUsage;
 
 namespace {
 

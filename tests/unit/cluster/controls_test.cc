@@ -137,7 +137,7 @@ TEST_CASE("caps on versions are checked against the release and outlive a broker
 
 TEST_CASE("requests that were seen are asked for by API, broker and place") {
   Rig rig;
-  CHECK(rig.asks(R"({"get":"requests"})").at("on") == false);
+  CHECK(Rig::failed(rig.asks(R"({"get":"requests"})")));
   rig.does(R"({"do":"track_requests","limit":100})");
   auto first = rig.sim.connect(1), second = rig.sim.connect(2);
   for (int i = 0; i < 3; ++i) rig.sim.call<ApiVersionsResponse>(first, kApiVersions, 0, ApiVersionsRequest());
@@ -150,7 +150,7 @@ TEST_CASE("requests that were seen are asked for by API, broker and place") {
   CHECK(count(R"(,"broker":2)") == 1);
   CHECK(count(R"(,"after":3)") == 1);
   CHECK(count(R"(,"limit":2)") == 2);
-  CHECK(count(R"(,"client_id":"nobody")") == 0);
+  CHECK(Rig::failed(rig.asks(R"({"get":"requests","client_id":"nobody"})")));
   rig.does(R"({"do":"clear_requests"})");
   CHECK(count("") == 0);
 }

@@ -231,7 +231,7 @@ TEST_CASE("retention counts from the load, however old the records are") {
   }
   SECTION("the load of an earlier release's recording keeps its meaning") {
     cluster::ClusterOptions options = DumpSim::default_options();
-    options.loads_as_recorded = true;
+    options.is_recorded_by_0_9 = true;
     DumpSim sim(options);
     sim.load(file);
     sim.run(10 * kMinute_ns);

@@ -123,12 +123,12 @@ TEST_CASE("a number or an id of controllers that cannot be is refused with the r
              Contains("needs a quorum"));
 }
 
-TEST_CASE("a rule at one of Pulsar's points warns that it cannot act on the replicated log") {
+TEST_CASE("a rule at one of Pulsar's points is refused on the replicated log") {
   cluster::ClusterOptions options;
   options.replicated = GENERATE(false, true);
   KafkaSim sim(options);
   const std::string added =
-      sim.do_command(R"({"do":"add_rule","point":"pulsar.publish.*","action":"crash"})");
+      sim.try_command(R"({"do":"add_rule","point":"pulsar.publish.*","action":"crash"})");
   CHECK((added.find("needs --log-kind shared") != std::string::npos) == options.replicated);
 }
 

@@ -58,7 +58,7 @@ TEST_CASE("a rule says that its dotted filter misses a topic") {
   sim.load("jam", R"("topic":"stock")");
   const Warnings& warnings = sim.cluster.kernel().warnings();
   CHECK(std::ranges::count(warnings.all(), "rule.topic." + filter, &Warning::name) == count);
-  CHECK(warnings.failures() == 0);
+  CHECK((warnings.failures() > 0) == (count > 0));
 }
 
 TEST_CASE("a load finds a dotted name in the cluster or in its own file") {

@@ -55,7 +55,7 @@ TEST_CASE("a warning that strict mode cannot refuse is thrown by check_warnings"
   options.strict = true;
   wavetank::Cluster sim(options);
   CHECK_NOTHROW(sim.check_warnings());
-  sim.execute(R"({"do":"add_rule","point":"metadata.session","action":"observe"})");
+  CHECK(sim.bootstrap().empty());
   CHECK(sim.warnings().size() == 1);
-  CHECK_THROWS_WITH(sim.check_warnings(), Catch::Contains("metadata.session"));
+  CHECK_THROWS_WITH(sim.check_warnings(), Catch::Contains("bootstrap()"));
 }

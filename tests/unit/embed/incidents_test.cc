@@ -227,6 +227,18 @@ TEST_CASE("incidents: each end of a Pulsar transaction is listed once, whichever
   REQUIRE(aborts.size() == 1);
   CHECK(commits[0].transaction != aborts[0].transaction);
   CHECK(commits[0].broker > 0);
+  CHECK(tank.incidents(IncidentKind::transaction_commit, "orders").size() == 1);
+  CHECK(tank.incidents(IncidentKind::transaction_abort, "orders").size() == 1);
+}
+
+TEST_CASE("incidents: a zombie's fence and abort are under the topics that it has written to") {
+  wavetank::Cluster tank(in_virtual_time(GENERATE(LogKind::shared, LogKind::replicated)));
+  tank.create_topic("invoices");
+  fence_a_zombie(tank);
+  for (const IncidentKind kind : {IncidentKind::producer_fence, IncidentKind::transaction_abort}) {
+    CHECK(tank.incidents(kind, "orders").size() == 1);
+    CHECK(tank.incidents(kind, "invoices").empty());
+  }
 }
 
 TEST_CASE("incidents: a failover of a replicated log is a change of the leader and a loss") {
@@ -291,12 +303,13 @@ TEST_CASE("incidents: repeats share an entry, a flood cuts only its own kind, an
   CHECK(tank.incidents().dropped == 0);
   const auto earlier = static_cast<std::int64_t>(tank.incidents(IncidentKind::refusal).size()) - 1;
 
-  ask_for_partitions(1200);
-  const Incidents refusals = tank.incidents(IncidentKind::refusal);
-  CHECK(refusals.size() == 1000);
+  ask_for_partitions(10'200);
+  CHECK_THROWS_WITH(tank.incidents(IncidentKind::refusal), Catch::Contains("would lack"));
+  CHECK_THROWS_WITH(api.get_incidents(), Catch::Contains("would lack"));
+  const auto refusals = api.get_incidents({.kind = "refusal", .partial = true});
+  CHECK(refusals.incidents.size() == 10'000);
   CHECK(refusals.dropped == earlier + 200);
-  CHECK(refusals.items.back().partition == 1200);
-  CHECK(api.get_incidents().dropped == refusals.dropped);
+  CHECK(refusals.incidents.back().partition == 10'200);
   CHECK(tank.incidents(IncidentKind::producer_fence).size() == 1);
   CHECK(tank.incidents(IncidentKind::producer_fence).dropped == 0);
 
@@ -316,7 +329,7 @@ TEST_CASE("incidents: the query has filters, and values are printed by their nam
   REQUIRE(listed.size() == 1);
   CHECK(listed[0].time_ns == fence.time.time_since_epoch().count());
   CHECK(listed[0].current_epoch == fence.current_epoch);
-  CHECK(api.get_incidents({.client_id = "nobody"}).incidents.empty());
+  CHECK_THROWS_WITH(api.get_incidents({.client_id = "nobody"}), Catch::Contains("never seen a client"));
   CHECK_THROWS_AS(api.get_incidents({.kind = "fence"}), wavetank::Error);
   CHECK_THROWS_AS(tank.incidents(static_cast<IncidentKind>(99)), wavetank::Error);
 
@@ -342,7 +355,7 @@ TEST_CASE("a logged request has the error of the response that has left") {
   wavetank::Cluster tank(frozen());
   sim::Producer shop(tank);
   REQUIRE(shop.send("orders", "tea"));
-  tank.track_requests();
+  tank.clear_requests();
   tank.on("kafka.request.received").api("Produce").answers({"NOT_ENOUGH_REPLICAS", "close"});
   REQUIRE(shop.send("orders", "milk"));
 

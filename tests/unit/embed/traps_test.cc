@@ -166,35 +166,24 @@ TEST_CASE("a view does not invent the state of an unknown broker or rule") {
   CHECK(sim.wait_until([&](const wavetank::View& view) { return view.holding(rule) == 0; }));
 }
 
-TEST_CASE("a call that has no effect raises a warning") {
-  wavetank::Options options = with_orders();
-  options.strict = true;
-  wavetank::Cluster sim(options);
+TEST_CASE("a call that can have no effect is an error") {
+  wavetank::Cluster sim(with_orders());
   sim.on("kafka.produce.received").observe();
   CHECK_THROWS(sim.on("no.such.point").crash());
   CHECK_THROWS(sim.on("kafka.produce.received").broker(sim.partition("unknown").leader).crash());
   REQUIRE(sim.warnings().empty());
 
-  std::string expected;
-  SECTION("a rule without an action") {
-    sim.on("kafka.produce.appended").topic("orders").once();
-    expected = "A rule at 'kafka.produce.appended' has no effect";
-  }
-  SECTION("two times for one action") {
-    sim.on("kafka.produce.received").after(1s).delay(2s);
-    expected = "after() has no effect";
-  }
-  SECTION("the list of requests that nobody has tracked") {
-    CHECK(sim.requests().empty());
-    expected = "track_requests()";
-  }
-  CHECK_THROWS_WITH(sim.check_warnings(), Catch::Contains(expected));
+  CHECK_THROWS_WITH(sim.on("kafka.produce.received").after(1s).delay(2s),
+                    Catch::Contains("after() cannot act"));
+  sim.on("kafka.produce.appended").topic("orders").once();
+  CHECK_THROWS_WITH(sim.check_warnings(),
+                    Catch::Contains("A rule at 'kafka.produce.appended' has no effect"));
 }
 
 TEST_CASE("a builder arms a second rule without the arguments of the first") {
   wavetank::Cluster sim(with_orders());
   wavetank::RuleBuilder produce = sim.on("kafka.produce.received");
-  produce.answers({"NOT_LEADER_OR_FOLLOWER", "close"});
+  produce.may_stay_unused().answers({"NOT_LEADER_OR_FOLLOWER", "close"});
   const wavetank::api::RuleState second = wavetank::api::Client(sim).get_rule({produce.hold().id()});
   CHECK(second.action == "hold");
   CHECK_FALSE(second.steps);

@@ -13,14 +13,14 @@ using namespace wt;
 TEST_CASE("a warning is reported once, counted each time, and leaves the trace alone") {
   Kernel kernel({});
   const std::uint64_t hash = kernel.trace().hash();
-  warn(kernel, "early", "It came early.");
+  warn(kernel, WarningKind::ignored_setting, "early", "It came early.");
   std::vector<std::string> seen;
   const std::uint64_t observer =
       kernel.warnings().observe([&seen](const Warning& warning) { seen.push_back(warning.message); });
-  warn(kernel, "late", "It came late.");
-  CHECK(warn_or_refuse(kernel, "late", "It came again.").ok());
+  warn(kernel, WarningKind::ignored_setting, "late", "It came late.");
+  CHECK(warn_or_refuse(kernel, WarningKind::ignored_setting, "late", "It came again.").ok());
   kernel.warnings().forget(observer);
-  warn(kernel, "unseen", "Nobody looks.");
+  warn(kernel, WarningKind::ignored_setting, "unseen", "Nobody looks.");
   CHECK(seen == std::vector<std::string>{"It came early.", "It came late."});
   REQUIRE(kernel.warnings().all().size() == 3);
   CHECK(kernel.warnings().all()[1].count == 2);
@@ -31,21 +31,34 @@ TEST_CASE("a warning is reported once, counted each time, and leaves the trace a
 TEST_CASE("strict mode refuses what it can, and fails the run for the rest") {
   Kernel kernel({});
   kernel.warnings().set_strict(true);
-  const Status refused = warn_or_refuse(kernel, "a", "A has no effect.");
+  const Status refused = warn_or_refuse(kernel, WarningKind::ignored_setting, "a", "A has no effect.");
   CHECK(message_of(refused) == "A has no effect. Strict mode makes this an error.");
   CHECK(kernel.warnings().failures() == 0);
-  warn(kernel, "a", "A has no effect.");
+  warn(kernel, WarningKind::ignored_setting, "a", "A has no effect.");
   CHECK(kernel.warnings().failures() == 1);
-  CHECK(kernel.warnings().last_failure() == "A has no effect.");
+  CHECK(kernel.warnings().last_failure() == "A has no effect. Strict mode makes this an error.");
+}
+
+TEST_CASE("an error fails every run, and a note fails none") {
+  Kernel kernel({});
+  kernel.warnings().set_strict(GENERATE(false, true));
+  warn(kernel, WarningKind::machine, "port", "Another server has the port.");
+  CHECK(warn_or_refuse(kernel, WarningKind::restart, "topic", "The file has another topic.").ok());
+  CHECK(kernel.warnings().failures() == 0);
+  CHECK(message_of(warn_or_refuse(kernel, WarningKind::idle_rule, "a", "It misses.")) == "It misses.");
+  warn(kernel, WarningKind::idle_rule, "b", "It has no action.");
+  CHECK(kernel.warnings().failures() == 1);
+  CHECK(kernel.warnings().last_failure() == "It has no action.");
 }
 
 TEST_CASE("warnings are bounded in number and length") {
   Kernel kernel({});
   std::string long_text = "x";
   for (int i = 0; i < 1000; ++i) long_text += "é";
-  warn(kernel, "long", long_text);
+  warn(kernel, WarningKind::ignored_setting, "long", long_text);
   CHECK(kernel.warnings().all().front().message == long_text.substr(0, 999) + "…");
-  for (std::size_t i = 0; i < Warnings::kMaxNames + 9; ++i) warn(kernel, std::to_string(i), "One of many.");
+  for (std::size_t i = 0; i < Warnings::kMaxNames + 9; ++i)
+    warn(kernel, WarningKind::ignored_setting, std::to_string(i), "One of many.");
   REQUIRE(kernel.warnings().all().size() == Warnings::kMaxNames + 1);
   CHECK(kernel.warnings().all().back().name == Warnings::kOverflowName);
   CHECK(kernel.warnings().all().back().count == 10);

@@ -170,7 +170,7 @@ TEST_CASE("expire_member closes a Pulsar consumer before its acknowledgement cou
   CHECK(first_message(sim) == "m0");
 }
 
-TEST_CASE("a rule that can never match or act is rejected, or warned of where a release accepted it") {
+TEST_CASE("a rule that can never match or act is refused") {
   PulsarSim sim;
   const auto at_command = [&sim](const std::string& fields) {
     return add_rule(sim, R"("point":"pulsar.command.received",)" + fields);
@@ -185,9 +185,8 @@ TEST_CASE("a rule that can never match or act is rejected, or warned of where a 
   CHECK_THAT(add_rule(sim, R"("point":"registry.*","action":"crash_leader")"),
              Contains("does not support this action"));
   CHECK_THAT(add_rule(sim, R"("point":"controller.log.read","action":"move_leader")"),
-             Contains("only counts"));
-  CHECK_THAT(add_rule(sim, R"("point":"controller.heartbeat","action":"crash_leader")"),
-             !Contains("warning"));
+             Contains("never acts"));
+  CHECK_THAT(add_rule(sim, R"("point":"controller.heartbeat","action":"crash_leader")"), !Contains("error"));
   CHECK_FALSE("controller.log.read"_point.carries_out(FaultAction::move_leader));
 }
 

@@ -217,7 +217,7 @@ TEST_CASE("A time that ends before or among the outages of calls names those tha
     if (stub.played.size() == last) stub.settings.began -= std::chrono::minutes(1);
     return Outcome();
   };
-  CHECK_THAT(stub.search().limits.at(0), Catch::Contains(words));
+  CHECK_THAT(stub.search().doubts.at(0), Catch::Contains(words));
 }
 
 TEST_CASE("A failure is announced once") {

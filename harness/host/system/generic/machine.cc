@@ -38,6 +38,8 @@ std::string start_test_run(const std::string& /*program*/, char** /*arguments*/)
 }
 void count_in_test_run(int /*clusters*/, int /*requests*/) {}
 
+void count_simulated_call_in_test_run() {}
+
 std::size_t usable_cores(const std::string& /*root*/) {
   return std::max(1U, std::thread::hardware_concurrency());
 }

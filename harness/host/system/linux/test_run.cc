@@ -38,6 +38,11 @@ void count_in_test_run(int clusters, int requests) {
   __atomic_fetch_add(&counts->requests, requests, __ATOMIC_RELAXED);
 }
 
+void count_simulated_call_in_test_run() {
+  if (TestCounts* const counts = shared_counts())
+    __atomic_fetch_add(&counts->simulated_calls, 1, __ATOMIC_RELAXED);
+}
+
 std::int64_t requests_in_test_run() {
   const TestCounts* const counts = shared_counts();
   return counts == nullptr ? 0 : __atomic_load_n(&counts->requests, __ATOMIC_RELAXED);
@@ -68,7 +73,8 @@ std::string start_test_run(const std::string& program, char** arguments) {
     if (line.starts_with("TracerPid:") && line != "TracerPid:\t0")
       return "a debugger would lose the program. Run: wavetank test --debugger gdb -- " + own;
   }
-  std::vector<const char*> words = {program.c_str(), "test", "--", own.c_str()};
+  // CTest starts the program for each test, also for one that skips.
+  std::vector<const char*> words = {program.c_str(), "test", "--allow", "no-test", "--", own.c_str()};
   while (*++arguments != nullptr) words.push_back(*arguments);
   words.push_back(nullptr);
   ::execvp(program.c_str(), const_cast<char* const*>(words.data()));

@@ -32,12 +32,13 @@ Spawn spawn_of(const std::vector<std::string>& command, const std::vector<std::s
 }  // namespace
 
 StatusOr<Child> Child::start(const std::vector<std::string>& command,
-                             const std::vector<std::string>& variables) {
+                             const std::vector<std::string>& variables, const std::map<int, int>& streams) {
   Spawn spawn = spawn_of(command, variables);
   // If the program began without one of them, that number is closed or belongs to the cluster.
   for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (::fcntl(standard, F_GETFD) == 0) spawn.descriptors[standard] = standard;
   }
+  for (const auto& [standard, descriptor] : streams) spawn.descriptors[standard] = descriptor;
   // What it has started itself ends with it: all are one group. At a terminal they stay in that of the
   // program, which alone may read what is typed, and which Ctrl-C ends as a whole.
   spawn.has_own_group = ::isatty(STDIN_FILENO) == 0;

@@ -117,7 +117,8 @@ void set_ends_with_program(HANDLE job, bool ends) {
 }  // namespace
 
 StatusOr<Child> Child::start(const std::vector<std::string>& command,
-                             const std::vector<std::string>& variables) {
+                             const std::vector<std::string>& variables,
+                             const std::map<int, int>& /*streams*/) {
   const HANDLE job = ::CreateJobObjectW(nullptr, nullptr);
   set_ends_with_program(job, true);
   const StatusOr<HANDLE> process = start_program(

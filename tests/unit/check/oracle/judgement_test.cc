@@ -467,10 +467,11 @@ TEST_CASE("A changed record is shown beside the one that it resembles most") {
   CHECK(changed->parts == "value.total");
 }
 
-TEST_CASE("A promise of exactly once draws a warning where duplicates are allowed") {
+TEST_CASE("A promise of exactly once is refused where duplicates are allowed") {
   const Baseline baseline =
       baseline_of(billing(), promised("topic: 'invoices' exactly_once: true allow: 'duplicate'"));
-  CHECK_THAT(unmatched_promises(baseline).value().at(0), Catch::Contains("has no effect"));
+  CHECK_THAT(std::string(message_of(unmatched_promises(baseline).status())),
+             Catch::Contains("would not be checked"));
 }
 
 }  // namespace

@@ -37,6 +37,7 @@ class ScriptedBackend final : public ControlBackend {
   std::string story() override { return "once upon a time\n"; }
   std::string overview(std::uint64_t after) override { return record("query", std::to_string(after)); }
   std::string flush_recording() override { return record("flush", ""); }
+  std::string check_options(const std::vector<std::string>&) override { return record("options", ""); }
   std::string keep_recording(const std::string& name) override { return record("keep", name); }
 
   std::string answer = R"({"ok":true})";

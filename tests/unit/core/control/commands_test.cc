@@ -126,8 +126,9 @@ TEST_CASE("every command has its own name, and every field a sentence") {
 TEST_CASE("the example of every command runs, and its response has the declared fields") {
   // These examples need something that the prepared cluster lacks, or have.
   const std::map<std::string, int> other_status = {
-      {"end_advance", 404},    {"get_operation", 404},     {"get_schema", 404}, {"crash_bookie", 404},
-      {"restart_bookie", 404}, {"begin_transaction", 422}, {"transform", 422},  {"pulsar_request", 404}};
+      {"end_advance", 404},    {"get_operation", 404},     {"get_schema", 404},    {"crash_bookie", 404},
+      {"restart_bookie", 404}, {"begin_transaction", 422}, {"transform", 422},     {"pulsar_request", 404},
+      {"power_off", 422},      {"wipe_disk", 422},         {"set_disk_bytes", 422}};
   std::optional<ExampleCluster> cluster;
   for (const Command* command : every_command()) {
     const std::string name = command->method_name();
@@ -229,7 +230,7 @@ TEST_CASE("a list of requests that stops early says where to go on") {
   CHECK_FALSE(cluster.run("get_requests", R"({"api":"ListGroups","limit":2})").contains("next_after"));
 }
 
-TEST_CASE("the fault points of the first release act where their names say, or warn") {
+TEST_CASE("the fault points of the first release act where their names say, or are refused") {
   ExampleCluster cluster;
   const auto add = [&cluster](const std::string& point) {
     return cluster.run("add_rule", R"({"action":"observe","point":")" + point + R"("})");
@@ -242,7 +243,6 @@ TEST_CASE("the fault points of the first release act where their names say, or w
   const json::object produced = add("kafka.produce.answered");
   const json::object received = add("kafka.fetch.received");
   const json::object answered = add("kafka.fetch.answered");
-  const json::object retired = add("metadata.session");
   cluster.run("send", R"({"client":"shop","topic":"orders","value":["x"]})");
   CHECK(hits(produced) == 1);
   CHECK(hits(received) == 0);
@@ -250,8 +250,8 @@ TEST_CASE("the fault points of the first release act where their names say, or w
   CHECK(hits(produced) == 1);
   CHECK(hits(received) == 1);
   CHECK(hits(answered) == 1);
-  CHECK_FALSE(produced.contains("warning"));
-  CHECK_THAT(retired.at("warning").as_string().c_str(), Catch::Contains("never acts"));
+  CHECK_THAT(cluster.post("add_rule", R"({"point":"metadata.session","action":"observe"})").body,
+             Catch::Contains("never acts") && Catch::Contains("invalid_argument"));
   CHECK(cluster.post("add_rule", R"({"point":"kafka.fetch.received","action":"observe","api":"Produce"})")
             .status == 422);
 }

@@ -38,6 +38,7 @@ class SlowBackend final : public ControlBackend {
   std::string story() override { return ""; }
   std::string overview(std::uint64_t) override { return R"({"ok":true})"; }
   std::string flush_recording() override { return R"({"ok":true})"; }
+  std::string check_options(const std::vector<std::string>&) override { return R"({"ok":true})"; }
   std::atomic<bool> hold = false;
   std::atomic<bool> broken = false;
   std::atomic<int> begun = 0;

@@ -571,6 +571,14 @@ public final class Api {
   }
 
   /**
+   * Says whether a test fails at its end: for a violated invariant, a warning that is an error, or a rule
+   * with a count that never fired.
+   */
+  public TestResult getTestResult(GetTestResultRequest request) {
+    return new TestResult(call.apply("get_test_result", request.fields()));
+  }
+
+  /**
    * Lists the fences, changes of leaders, ends of transactions, losses, fired faults and refusals since the
    * last reset.
    */
@@ -664,6 +672,11 @@ public final class Api {
    */
   public KeptRecording keepRecording(KeepRecordingRequest request) {
     return new KeptRecording(call.apply("keep_recording", request.fields()));
+  }
+
+  /** Fails unless the cluster has these options. A fixture calls it when it attaches. */
+  public void checkOptions(CheckOptionsRequest request) {
+    call.apply("check_options", request.fields());
   }
 
   public static final class NewHeader extends ApiObject {
@@ -1927,6 +1940,12 @@ public final class Api {
       set("restart", restart);
       return this;
     }
+
+    /** Whether a test may pass although the rule never fires. The default is false. */
+    public AddRuleRequest mayStayUnused(boolean mayStayUnused) {
+      set("may_stay_unused", mayStayUnused);
+      return this;
+    }
   }
 
   public static final class GetRuleRequest extends ApiObject {
@@ -2127,7 +2146,7 @@ public final class Api {
       return this;
     }
 
-    /** The greatest number of requests to return. The default is 10000. */
+    /** The greatest number of requests to return. The default is 1000000. */
     public GetRequestsRequest limit(long limit) {
       set("limit", limit);
       return this;
@@ -2704,6 +2723,23 @@ public final class Api {
     }
   }
 
+  public static final class GetTestResultRequest extends ApiObject {
+    public GetTestResultRequest() {
+    }
+
+    /** The ids of the rules that the test has added. */
+    public GetTestResultRequest rules(List<Long> rules) {
+      set("rules", rules);
+      return this;
+    }
+
+    /** The value of {@code failures} before the test. The default is 0. */
+    public GetTestResultRequest knownFailures(long knownFailures) {
+      set("known_failures", knownFailures);
+      return this;
+    }
+  }
+
   public static final class GetIncidentsRequest extends ApiObject {
     public GetIncidentsRequest() {
     }
@@ -2718,7 +2754,7 @@ public final class Api {
       return this;
     }
 
-    /** Only incidents of this topic. */
+    /** Only incidents of this topic, or of a transaction that has written to it. */
     public GetIncidentsRequest topic(String topic) {
       set("topic", topic);
       return this;
@@ -2727,6 +2763,12 @@ public final class Api {
     /** Only incidents of this client. */
     public GetIncidentsRequest clientId(String clientId) {
       set("client_id", clientId);
+      return this;
+    }
+
+    /** Whether a list that lacks older incidents is returned, instead of an error. The default is false. */
+    public GetIncidentsRequest partial(boolean partial) {
+      set("partial", partial);
       return this;
     }
   }
@@ -2744,6 +2786,12 @@ public final class Api {
     /** Only this topic. */
     public GetDeliveriesRequest topic(String topic) {
       set("topic", topic);
+      return this;
+    }
+
+    /** Whether an account that lacks older entries is returned, instead of an error. The default is false. */
+    public GetDeliveriesRequest partial(boolean partial) {
+      set("partial", partial);
       return this;
     }
   }
@@ -3192,6 +3240,17 @@ public final class Api {
     /** The name of the test, whose letters and digits go into the name of the file. The default is . */
     public KeepRecordingRequest name(String name) {
       set("name", name);
+      return this;
+    }
+  }
+
+  public static final class CheckOptionsRequest extends ApiObject {
+    public CheckOptionsRequest() {
+    }
+
+    /** Arguments of {@code wavetank serve}, such as {@code --brokers} and {@code 1}. */
+    public CheckOptionsRequest arguments(List<String> arguments) {
+      set("arguments", arguments);
       return this;
     }
   }
@@ -4590,7 +4649,7 @@ public final class Api {
       super(json);
     }
 
-    /** All transactional ids whose coordinator is up. */
+    /** All transactional ids. */
     public List<TransactionState> transactions() {
       return get("transactions", listOf(TransactionState::new));
     }
@@ -4975,7 +5034,7 @@ public final class Api {
       return get("rule", ApiObject::asLong);
     }
 
-    /** It is present when the rule is accepted although it can never act. */
+    /** Why the rule can never act. Only a recording of 0.9.0 or earlier can have such a rule. */
     public String warning() {
       return get("warning", ApiObject::asString);
     }
@@ -5104,7 +5163,7 @@ public final class Api {
       return get("requests", listOf(LoggedRequest::new));
     }
 
-    /** How many requests the log has dropped because it was full. */
+    /** How many requests the log has dropped because it was full. They all precede {@code after}. */
     public long dropped() {
       return get("dropped", ApiObject::asLong);
     }
@@ -5507,7 +5566,7 @@ public final class Api {
       return get("warnings", listOf(WarningState::new));
     }
 
-    /** In strict mode, how often a warning could not be refused. Any such warning fails the run. */
+    /** How often a warning was an error that could not be refused. Any such warning fails the run. */
     public long failures() {
       return get("failures", ApiObject::asLong);
     }
@@ -5515,6 +5574,27 @@ public final class Api {
     /** The error that the latest of those has become. */
     public String lastFailure() {
       return get("last_failure", ApiObject::asString);
+    }
+  }
+
+  public static final class TestResult extends ApiObject {
+    TestResult(Object json) {
+      super(json);
+    }
+
+    /** Why the test fails. It is absent if the test may pass. */
+    public String problem() {
+      return get("problem", ApiObject::asString);
+    }
+
+    /** How often a warning was an error that could not be refused. */
+    public long failures() {
+      return get("failures", ApiObject::asLong);
+    }
+
+    /** Whether a violated invariant has ended the run. */
+    public boolean hasDied() {
+      return get("has_died", ApiObject::asBoolean);
     }
   }
 
@@ -5621,7 +5701,7 @@ public final class Api {
       return get("incidents", listOf(IncidentState::new));
     }
 
-    /** How many older incidents of the kinds asked for were dropped, because each kind keeps 1,000. */
+    /** With {@code partial}, how many older incidents of the kinds asked for were dropped. */
     public long dropped() {
       return get("dropped", ApiObject::asLong);
     }
@@ -5807,7 +5887,9 @@ public final class Api {
       return get("split_keys", listOf(SplitKey::new));
     }
 
-    /** How many entries of any reader were dropped, because the account keeps 10,000. */
+    /**
+     * With {@code partial}, how many entries of any reader were dropped, because the account keeps 10,000.
+     */
     public long dropped() {
       return get("dropped", ApiObject::asLong);
     }

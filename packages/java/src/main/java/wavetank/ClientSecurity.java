@@ -26,7 +26,7 @@ final class ClientSecurity {
 
   static Map<String, Object> settings(Answer addresses, List<String> arguments) {
     Map<String, Object> config = new LinkedHashMap<>();
-    String protocol = addresses.text("security_protocol");
+    String protocol = addresses.optionalText("security_protocol");
     if (protocol == null) return config;
     config.put("security.protocol", protocol);
     String words = String.join("\0", arguments);
@@ -34,47 +34,47 @@ final class ClientSecurity {
     config.putAll(tls);
     Matcher given = USER.matcher(words);
     boolean isGiven = given.find();
-    String user = isGiven ? given.group(1) : addresses.text("sasl_username");
-    String password = isGiven ? given.group(2) : addresses.text("sasl_password");
+    String user = isGiven ? given.group(1) : addresses.optionalText("sasl_username");
+    String password = isGiven ? given.group(2) : addresses.optionalText("sasl_password");
     if (!protocol.startsWith("SASL") || user == null) return config;
 
     Matcher enabled = MECHANISMS.matcher(words);
-    String mechanisms = addresses.text("sasl_mechanism");
+    String mechanisms = addresses.optionalText("sasl_mechanism");
     if (mechanisms == null) mechanisms = enabled.find() ? enabled.group(1) : "PLAIN";
     Matcher withPassword = PASSWORD_MECHANISM.matcher(mechanisms);
     if (withPassword.find()) {
       String module = withPassword.group().equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
       config.put("sasl.mechanism", withPassword.group());
       config.put("sasl.jaas.config", jaas(module, Map.of("username", user, "password", password)));
-    } else if (addresses.text("oauth_token_url") != null) {
+    } else if (addresses.optionalText("oauth_token_url") != null) {
       // The login reads the TLS settings for the token endpoint from its own options.
       Map<String, String> options = new LinkedHashMap<>(tls);
       options.putAll(Map.of("clientId", user, "clientSecret", password));
       config.put("sasl.mechanism", "OAUTHBEARER");
       config.put("sasl.jaas.config", jaas("oauthbearer.OAuthBearerLoginModule", options));
       config.put("sasl.login.callback.handler.class", SECURITY + "oauthbearer.OAuthBearerLoginCallbackHandler");
-      config.put("sasl.oauthbearer.token.endpoint.url", addresses.text("oauth_token_url"));
-      setAllowed(addresses.text("oauth_token_url"), true);
+      config.put("sasl.oauthbearer.token.endpoint.url", addresses.optionalText("oauth_token_url"));
+      setAllowed(addresses.optionalText("oauth_token_url"), true);
     }
     return config;
   }
 
   /** Undoes the change that {@link #settings} has made to the system properties. */
   static void disallowTokenUrl(Answer addresses) {
-    if (addresses.text("oauth_token_url") != null) setAllowed(addresses.text("oauth_token_url"), false);
+    if (addresses.optionalText("oauth_token_url") != null) setAllowed(addresses.optionalText("oauth_token_url"), false);
   }
 
   private static Map<String, String> tls(Answer addresses, String words) {
     Map<String, String> config = new LinkedHashMap<>();
-    String authority = addresses.text("tls_ca");
+    String authority = addresses.optionalText("tls_ca");
     // The file of an attached cluster may be on another machine.
     if (authority != null && Files.exists(Path.of(authority))) {
       config.put("ssl.truststore.type", "PEM");
       config.put("ssl.truststore.location", authority);
     }
-    if (addresses.text("tls_client") != null && !FOREIGN_AUTHORITY.matcher(words).find()) {
+    if (addresses.optionalText("tls_client") != null && !FOREIGN_AUTHORITY.matcher(words).find()) {
       config.put("ssl.keystore.type", "PEM");
-      config.put("ssl.keystore.location", addresses.text("tls_client"));
+      config.put("ssl.keystore.location", addresses.optionalText("tls_client"));
     }
     return config;
   }

@@ -11,26 +11,11 @@ final class ErrorLog {
   private final File file;
   // An interrupt of the test's thread would close a channel.
   private final RandomAccessFile reader;
-  private final LeftoverState leftovers;
   private boolean isDeleted;
 
   ErrorLog() throws IOException {
-    File drawn = draw();
-    LeftoverState state = new LeftoverState(drawn);
-    for (boolean isFirst = true; state.isPresent(); isFirst = false) {
-      if (isFirst) state.warn();
-      Files.delete(drawn.toPath());
-      drawn = draw();
-      state = new LeftoverState(drawn);
-    }
-    file = drawn;
+    file = Files.createTempFile("wavetank", ".log").toFile();
     reader = new RandomAccessFile(file, "r");
-    leftovers = state;
-    leftovers.recordAtExit();
-  }
-
-  private static File draw() throws IOException {
-    return Files.createTempFile("wavetank", ".log").toFile();
   }
 
   synchronized Process start(ProcessBuilder builder) throws IOException {
@@ -51,7 +36,6 @@ final class ErrorLog {
   }
 
   synchronized void close() throws IOException {
-    leftovers.cancel();
     reader.close();
     // Another JVM with the same seed may have taken the name since.
     if (!isDeleted) isDeleted = file.delete();

@@ -13,7 +13,7 @@ public final class Rule {
     this.path = "/v1/rules/" + id;
   }
 
-  /** How often it acted. Assert it: a fault that never fired proves nothing. */
+  /** How often it acted. */
   public long hits() {
     return tank.call("GET", path, null).number("hits");
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 public final class RuleBuilder {
   private final WavetankCluster tank;
   private final Map<String, Object> rule = new LinkedHashMap<>();
+  private volatile boolean hasAction;
 
   RuleBuilder(WavetankCluster tank, String point) {
     this.tank = tank;
@@ -23,7 +24,16 @@ public final class RuleBuilder {
     return this;
   }
 
+  boolean hasAction() {
+    return hasAction;
+  }
+
+  Object point() {
+    return rule.get("point");
+  }
+
   private Rule arm() {
+    hasAction = true;
     return new Rule(tank, tank.call("POST", "/v1/rules", rule).number("rule"));
   }
 
@@ -45,6 +55,8 @@ public final class RuleBuilder {
 
   // Which of the passes; without any of these every one.
   public RuleBuilder once() { return times(1); }
+  /** A rule with a count fails its test if it never fires, unless the test reads its hits or calls this. */
+  public RuleBuilder mayStayUnused() { return with("may_stay_unused", true); }
   public RuleBuilder times(int count) { return with("times", count); }
   public RuleBuilder skip(int count) { return with("skip", count); }
   public RuleBuilder nth(int number) { return with("nth", number); }

@@ -35,7 +35,7 @@ final class WasmHost {
       }
     }
     throw new WavetankException("not_started",
-        "Wavetank runs as WebAssembly here, which needs Node. Install Node 18 or later, so that `node` is on PATH.");
+        "Wavetank runs as WebAssembly here, which needs Node. Install Node 26 or later, so that `node` is on PATH.");
   }
 
   private static Path unpack(URL archive) throws IOException {

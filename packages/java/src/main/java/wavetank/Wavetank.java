@@ -67,7 +67,7 @@ public final class Wavetank extends WavetankCluster
 
   /** Ends what {@link #retain} began. The cluster stops with the last release. */
   public synchronized void release() {
-    if (holders > 0 && --holders == 0) close();
+    if (holders > 0 && --holders == 0) closeForNow();
   }
 
   @Override
@@ -78,14 +78,16 @@ public final class Wavetank extends WavetankCluster
   }
 
   @Override
-  public void beforeEach(ExtensionContext context) {
+  public synchronized void beforeEach(ExtensionContext context) {
     start();
+    if (holders > 0) testEnd().beginTest();
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
     try {
-      if (isRunning()) checkWarnings();
+      if (context.getExecutionException().isPresent()) testEnd().forget();
+      checkEnd();
     } catch (WavetankException failure) {
       explain(context, failure);
       throw failure;
@@ -95,11 +97,12 @@ public final class Wavetank extends WavetankCluster
   }
 
   private synchronized void closeUnlessRetained() {
-    if (holders == 0) close();
+    if (holders == 0) closeForNow();
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
+    if (context.getExecutionException().isPresent()) testEnd().forget();
     if (context.getStore(ExtensionContext.Namespace.create(this)).remove(context.getUniqueId()) != null) release();
   }
 

@@ -44,6 +44,8 @@ public class WavetankCluster implements AutoCloseable {
   private Answer addresses;
   private long reportedFailures;
   private boolean wasClosed;
+  private boolean mayRestart;
+  private final TestEnd end = new TestEnd();
   private final String attachTo;
 
   WavetankCluster(String attachTo) {
@@ -127,7 +129,9 @@ public class WavetankCluster implements AutoCloseable {
 
   /** More arguments of {@code wavetank serve}, such as a flag without a value. */
   public WavetankCluster arguments(String... more) {
-    if (addresses != null && more.length > 0) warn(more[0] + " has no effect on a cluster that is already running");
+    if (addresses != null && more.length > 0) {
+      throw new WavetankException("invalid_argument", more[0] + " cannot change a cluster that is already running.");
+    }
     arguments.addAll(List.of(more));
     return this;
   }
@@ -137,6 +141,7 @@ public class WavetankCluster implements AutoCloseable {
   /** Starts the cluster unless it is running. */
   public synchronized WavetankCluster start() {
     if (addresses != null) return this;
+    wasClosed = false;
     if (attachTo != null && !attachTo.isEmpty()) return connect();
     List<String> command = new ArrayList<>(Program.command());
     stopsOnInput = command.size() > 1 || System.getProperty("os.name").startsWith("Windows");
@@ -150,13 +155,13 @@ public class WavetankCluster implements AutoCloseable {
         String line = output.readLine();
         if (line == null) {
           String why = said();
-          close();
+          shutDown();
           throw new WavetankException("not_started", why);
         }
         addresses = new Answer(object(line));
       }
     } catch (IOException error) {
-      close();
+      shutDown();
       throw new WavetankException("not_started", error.getMessage() + ". Set WAVETANK_PROGRAM to a program that can "
           + "run here, or start the container image and set WAVETANK_ATTACH to its control address.");
     }
@@ -180,33 +185,24 @@ public class WavetankCluster implements AutoCloseable {
 
   // Any call starts the cluster, because static initializers and Spring ask for addresses before JUnit's callbacks.
   private synchronized Answer running() {
-    if (addresses == null && wasClosed) warn("the cluster was used after it was closed, so an empty one is started");
+    if (!mayRestart) requireOpen();
     return start().addresses;
   }
 
-  synchronized boolean isRunning() {
-    return addresses != null && (process == null || process.isAlive());
-  }
-
-  static void warn(String message) {
-    System.err.println("wavetank: warning: " + message);
+  private synchronized void requireOpen() {
+    if (wasClosed) throw new WavetankException("stopped", "The cluster has been closed. start() begins an empty one.");
   }
 
   private WavetankCluster connect() {
     String control = (attachTo.contains("://") ? attachTo : "http://" + attachTo).replaceAll("/+$", "");
     Map<String, Object> all = new LinkedHashMap<>(object(send(control, "GET", "/v1/addresses", null)));
     all.put("control", control);
+    List<String> asked = arguments.subList(arguments.indexOf("--exit-with-parent") + 1, arguments.size());
+    send(control, "POST", "/v1/options/check", Map.of("arguments", asked));
     addresses = new Answer(all);
     reportedFailures = call("GET", "/v1/warnings", null).number("failures");
-    for (int i = arguments.indexOf("--exit-with-parent") + 1; i < arguments.size(); i++) {
-      String argument = arguments.get(i);
-      if (argument.equals("--topic")) {
-        createIfMissing(arguments.get(++i));
-      } else if (argument.equals("--brokers") && arguments.get(i + 1).equals("" + addresses.list("brokers").size())) {
-        i++;
-      } else if (argument.startsWith("--")) {
-        warn(argument + " has no effect on the attached cluster");
-      }
+    for (int i = 1; i < asked.size(); i++) {
+      if (asked.get(i - 1).equals("--topic")) createIfMissing(asked.get(i));
     }
     call("POST", "/v1/requests", Map.of("on", true));
     return this;
@@ -223,8 +219,45 @@ public class WavetankCluster implements AutoCloseable {
     }
   }
 
+  /** Ends the cluster. It throws if that has died, or if a rule with a count never fired. */
   @Override
   public synchronized void close() {
+    mayRestart = false;
+    try {
+      end.beginAll();
+      checkEnd();
+    } finally {
+      shutDown();
+    }
+  }
+
+  /** Closes it between two test classes. The next one may ask for an address before JUnit starts the cluster. */
+  synchronized void closeForNow() {
+    try {
+      close();
+    } finally {
+      mayRestart = true;
+    }
+  }
+
+  TestEnd testEnd() {
+    return end;
+  }
+
+  /** Throws if the test fails at its end. */
+  synchronized void checkEnd() {
+    if (addresses == null || end.hasDied) return;
+    List<String> problems = end.takeBuilderProblems();
+    end.hasDied = true;
+    Api.TestResult result =
+        api().getTestResult(new Api.GetTestResultRequest().rules(end.takeRules()).knownFailures(reportedFailures));
+    end.hasDied = result.hasDied();
+    reportedFailures = result.failures();
+    if (result.problem() != null) problems.add(result.problem());
+    if (!problems.isEmpty()) throw new WavetankException("test_failed", String.join("\n", problems));
+  }
+
+  private void shutDown() {
     if (addresses != null) ClientSecurity.disallowTokenUrl(addresses);
     wasClosed |= addresses != null && process != null;
     try {
@@ -244,6 +277,7 @@ public class WavetankCluster implements AutoCloseable {
     process = null;
     addresses = null;
     reportedFailures = 0;
+    end.hasDied = false;
   }
 
   // --- where clients connect ---
@@ -263,7 +297,7 @@ public class WavetankCluster implements AutoCloseable {
   }
 
   private String pulsarAddress(String name) {
-    String closed = running().text("pulsar_closed");
+    String closed = running().optionalText("pulsar_closed");
     if (closed != null) throw new WavetankException("invalid_argument", closed);
     return addresses.text(name);
   }
@@ -463,7 +497,7 @@ public class WavetankCluster implements AutoCloseable {
 
   /** A rule: what happens at which point, to whom and how often. */
   public RuleBuilder on(String point) {
-    return new RuleBuilder(this, point);
+    return end.addBuilder(new RuleBuilder(this, point));
   }
 
   /** Kills a broker: memory gone, connections broken, port refused. */
@@ -577,7 +611,7 @@ public class WavetankCluster implements AutoCloseable {
     return call("GET", "/v1/warnings", null).list("warnings").stream().map(one -> one.text("message")).toList();
   }
 
-  /** In strict mode, throws if a warning could not be refused since the last check. It runs after each test. */
+  /** Throws if a warning was an error that could not be refused, as any is in strict mode. The end of a test does too. */
   public synchronized void checkWarnings() {
     Answer found = call("GET", "/v1/warnings", null);
     if (found.number("failures") <= reportedFailures) return;
@@ -591,7 +625,12 @@ public class WavetankCluster implements AutoCloseable {
   }
 
   private String request(String method, String path, Map<String, Object> body) {
-    return send(control(), method, path, body);
+    requireOpen();
+    String response = send(control(), method, path, body);
+    if (method.equals("POST") && (path.equals("/v1/rules") || path.equals("/v1/commands/add_rule"))) {
+      end.addRule(new Answer(object(response)).number("rule"));
+    }
+    return response;
   }
 
   private String send(String control, String method, String path, Map<String, Object> body) {

@@ -77,7 +77,7 @@ class ApiTest {
   @Test
   void aWarningFailsAStrictTest() {
     try (Wavetank strict = Wavetank.brokers(1).strict().start()) {
-      strict.on("metadata.session").observe();
+      strict.call("POST", "/v1/commands/load", Map.of("data", "{\"topic\": \"_schemas\", \"value\": \"x\"}"));
       assertEquals(1, strict.warnings().size());
       assertThrows(WavetankException.class, strict::checkWarnings);
     }

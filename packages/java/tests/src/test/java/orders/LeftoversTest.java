@@ -1,7 +1,6 @@
 package orders;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -50,7 +49,7 @@ class LeftoversTest {
   }
 
   private String run(String... stateFolders) throws Exception {
-    List<String> command = new ArrayList<>(List.of(program, "test", "--date=2040-05-01", "--",
+    List<String> command = new ArrayList<>(List.of(program, "test", "--date=2040-05-01", "--allow=no-test", "--",
         Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
         "-Djava.io.tmpdir=" + folder.resolve("tmp"), "-Duser.home=" + folder.resolve("home"),
         "-cp", originOf(WavetankCluster.class) + File.pathSeparator + originOf(Suite.class), Suite.class.getName()));
@@ -82,18 +81,9 @@ class LeftoversTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"../tmp/kafka-streams", "target/state"})
-  void laterRunsAvoidOldStateUntilItIsDeleted(String state) throws Exception {
-    List<String> applications = List.of(run(state), run(state), run(state));
-    assertTrue(errors().contains(applications.get(0) + ", so this run draws other UUIDs"), errors());
+  void aSecondRunDoesNotFindTheStateOfTheFirst(String state) throws Exception {
+    assertEquals(run(state), run(state));
+    assertEquals(List.of(), filesIn("project"));
     assertEquals(List.of(), filesIn("tmp"));
-    for (String application : applications) Files.delete(folder.resolve("project").resolve(state).resolve(application));
-    assertEquals(applications.get(0), run());
-    assertEquals(List.of(), filesIn("home"));
-  }
-
-  @Test
-  void aSecondRunPassesWithoutACache() throws Exception {
-    Files.createFile(folder.resolve("home/.cache"));
-    assertNotEquals(run("../tmp"), run("../tmp"));
   }
 }

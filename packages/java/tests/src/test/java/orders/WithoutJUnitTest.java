@@ -19,13 +19,21 @@ class WithoutJUnitTest {
       class Main {
         public static void main(String[] arguments) {
           WavetankCluster tank = WavetankCluster.brokers(1).topic("orders", 1).start();
-          tank.topic("late", 1);
+          refuse(() -> tank.topic("late", 1));
           tank.write("orders", "k", "a");
           System.out.println(tank.records("orders") + " " + tank.partition("orders", 0));
           System.out.println(tank.records("orders").stream().map(WavetankCluster.Read::text).toList());
           tank.close();
-          tank.bootstrap();
+          refuse(tank::bootstrap);
           tank.close();
+        }
+
+        static void refuse(Runnable misuse) {
+          try {
+            misuse.run();
+          } catch (wavetank.WavetankException refusal) {
+            System.out.println(refusal.getMessage());
+          }
         }
       }
       """;
@@ -45,11 +53,11 @@ class WithoutJUnitTest {
   }
 
   @Test
-  void aClusterRunsAndWarnsOfMisuse() throws Exception {
+  void aClusterRunsAndRefusesMisuse() throws Exception {
     String output = run(0, Map.of());
     assertTrue(output.contains("[Read[partition=0, offset=0, key=k, value=a]] Partition[leader=1,"), output);
-    assertTrue(output.contains("--topic has no effect on a cluster that is already running"), output);
-    assertTrue(output.contains("the cluster was used after it was closed"), output);
+    assertTrue(output.contains("--topic cannot change a cluster that is already running"), output);
+    assertTrue(output.contains("The cluster has been closed"), output);
     assertTrue(output.contains("\n[a]\n"), output);
   }
 

@@ -2,6 +2,7 @@ package orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.utils.AppInfoParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -82,6 +84,8 @@ class KafkaContainerTest {
       older.start();
       assertThat(older.getBootstrapServers()).isEqualTo("PLAINTEXT://localhost:" + port);
       assertThat(older.tank().addresses().text("sasl_password")).isEqualTo("a #b");
+      // The login of Spring Boot 3.1's client calls Subject.getSubject(), which throws from Java 24 on.
+      assumeFalse(AppInfoParser.getVersion().startsWith("3.4.") && Runtime.version().feature() >= 24);
       try (Admin admin = Admin.create(older.tank().clientConfig())) {
         assertThat(admin.describeCluster().clusterId().get()).isEqualTo("shop");
       }
