@@ -4,6 +4,12 @@
 set -eu
 prefix=${1:-/usr/local}
 home=$prefix/lib/wavetank-toolchain
+for file in bin/cc bin/c++ bin/gcc bin/g++ bin/cmake bin/ctest bin/python3 lib/libstdc++.so.6 lib/libgcc_s.so.1; do
+  if [ -e "$prefix/$file" ] || [ -L "$prefix/$file" ]; then
+    echo "toolchain.sh: $prefix/$file exists. Remove it, or name another prefix." >&2
+    exit 1
+  fi
+done
 platform=$(uname -m | sed 's/x86_64/64/')
 micromamba create -y -q -p "$home/gcc" -c conda-forge "gxx_impl_linux-$platform=16"
 micromamba create -y -q -p "$home/tools" -c conda-forge 'cmake>=4.4' python=3.14 pip
@@ -14,6 +20,6 @@ for name in cc c++ gcc g++; do
 done
 # With its search path, every program would also load this folder's zlib, and so only its runtime libraries are shared.
 sed -i 's/%{!static:-rpath [^}]*}//' "$home"/gcc/lib/gcc/*/*/specs
-ln -sf "$home"/gcc/lib/libstdc++.so.6 "$home"/gcc/lib/libgcc_s.so.1 "$home"/gcc/lib/lib*san.so.? "$prefix/lib"
+ln -s "$home"/gcc/lib/libstdc++.so.6 "$home"/gcc/lib/libgcc_s.so.1 "$home"/gcc/lib/lib*san.so.? "$prefix/lib"
 [ "$prefix" != /usr/local ] || ldconfig
-for name in cmake ctest python3; do ln -sf "$home/tools/bin/$name" "$prefix/bin"; done
+for name in cmake ctest python3; do ln -s "$home/tools/bin/$name" "$prefix/bin"; done

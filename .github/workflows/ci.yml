@@ -84,7 +84,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - run: sudo env "PATH=$PATH" cmake/toolchain.sh
+      - run: sudo rm -f /usr/local/bin/cmake /usr/local/bin/ctest && sudo env "PATH=$PATH" cmake/toolchain.sh
       - run: python3 -B tests/install/follow.py readme --here
 
   fedora:
