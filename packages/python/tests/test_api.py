@@ -4,6 +4,7 @@ import sys
 import pytest
 
 from wavetank import WavetankError, attach, start
+from wavetank.pytest_plugin import _merged_options
 from wavetank.tank import program_command
 
 
@@ -117,3 +118,8 @@ def test_a_mac_prefers_an_installed_program(monkeypatch, tmp_path):
     monkeypatch.setenv("WAVETANK_ENGINE", "")
     monkeypatch.setattr(sys, "platform", "darwin")
     assert program_command() == [f"{tmp_path}/native/wavetank"]
+
+
+def test_a_file_that_two_markers_name_is_loaded_once():
+    markers = [pytest.mark.wavetank(load=files).mark for files in ("own.jsonl", "base.jsonl", ["base.jsonl"])]
+    assert _merged_options(markers) == {"load": ["base.jsonl", "own.jsonl"]}

@@ -30,8 +30,9 @@ def _merged_options(markers):
                 options[name] = {**options.get(name, {}), **(value or {})}
             elif name == "topics":
                 options[name] = list({one.split(":")[0]: one for one in [*options.get(name, []), *values]}.values())
-            elif name in ("load", "arguments") and list(values) != options.get(name):
-                options[name] = [*options.get(name, []), *values]
+            elif name in ("load", "arguments"):
+                if list(values) != options.setdefault(name, []):
+                    options[name] += values
             else:
                 options[name] = value
     return options
