@@ -15,7 +15,7 @@ from pathlib import Path
 from entries import Entry, GalleryError
 
 ROOT = Path(__file__).resolve().parents[2]
-_OLD_PYTHON = "3.11"  # Some of the old clients have no wheels for a newer one.
+_OLD_PYTHON = "3.11"  # Some of the old clients and programs have no wheels for a newer one.
 _POM = """<project><modelVersion>4.0.0</modelVersion>
 <groupId>example</groupId><artifactId>client</artifactId><version>1</version>
 <dependencies>
@@ -33,6 +33,10 @@ def _call(folder: Path, *words: str | Path) -> str:
     if done.returncode != 0:
         raise GalleryError(f"{done.stdout}{done.stderr}This command has failed: {shlex.join(command)}")
     return done.stdout
+
+
+def _old_python() -> str:
+    return _call(ROOT, f"python{_OLD_PYTHON}", "-c", "import sys; print(sys.executable, end='')")
 
 
 class Installer:
@@ -63,11 +67,11 @@ class Installer:
     def python_program(self, *requirements: str) -> dict[str, str]:
         """Installs a program from PyPI, and returns the variables with which `python3` finds it."""
         def install(folder: Path) -> None:
-            _call(folder, sys.executable, "-m", "venv", folder)
+            _call(folder, _old_python(), "-m", "venv", folder)
             _call(folder, folder / "bin/pip", "install", "--quiet", "--only-binary=:all:", "--no-compile",
                   *requirements)
 
-        return {"PATH": str(self._cached(f"{sys.implementation.cache_tag}-{'-'.join(requirements)}", install) / "bin")}
+        return {"PATH": str(self._cached(f"python{_OLD_PYTHON}-{'-'.join(requirements)}", install) / "bin")}
 
     def debian_program(self, *packages: str) -> dict[str, str]:
         """Unpacks Debian's packages without installing or starting them, and returns the variables that find them."""
@@ -97,7 +101,7 @@ class Installer:
         return folder
 
     def _python(self, entry: Entry, version: str) -> list[str]:
-        python = _call(ROOT, f"python{_OLD_PYTHON}", "-c", "import sys; print(sys.executable, end='')")
+        python = _old_python()
 
         def install(folder: Path) -> None:
             _call(folder, sys.executable, "-m", "pip", "--python", python, "install", "--quiet", "--only-binary=:all:",

@@ -84,7 +84,24 @@ Recorded record(sim::Campaign campaign, const Program& program, const std::vecto
   return recorded;
 }
 
-// Returns the shrunk scenario of the first run that fails.
+// Whether the run ends with input that the service has not committed, and that is therefore not lost.
+bool has_stalled(const sim::Campaign& campaign, const Program& program,
+                 const std::vector<sim::Fault>& faults) {
+  bool is_drained = true;
+  const auto watched = [&](sim::Run& run) {
+    try {
+      program(run);
+    } catch (...) {
+      for (const std::string& group : run.cluster().groups())
+        is_drained = run.cluster().wait_drained(group, {"orders"}, std::chrono::milliseconds(1));
+      throw;
+    }
+  };
+  std::ignore = campaign.run_with(watched, faults);
+  return !is_drained;
+}
+
+// Returns the shrunk scenario of the first run that fails without a stall.
 std::string convert_finding(const Program& program) {
   const sim::Campaign campaign = billing_check::small_campaign();
   std::vector<sim::Fault> faults = campaign.faults(program);
@@ -98,6 +115,7 @@ std::string convert_finding(const Program& program) {
     const sim::Result result = campaign.run_with(program, chosen);
     if (result.ok()) continue;
     const std::string& check = result.failures[0].check;
+    if (check == "order.lost" && has_stalled(campaign, program, chosen)) continue;
     const Recorded recorded = record(campaign, program, chosen);
     Converted converted = convert(recorded.path, "", recorded.invoices);
     // A restarted service that finds nothing left to read is the one thing that a finding may lack.

@@ -52,7 +52,7 @@ class Evidence(Inside):
 
 class Race(Inside):
     def test_state_machine_shrinks_to_the_same_commands(self):
-        first, second = (self.inside(["sh", "-c", '! "$0" [duplicate]', CASES]).stderr for _ in range(2))
+        first, second = (self.inside([CASES, "[duplicate]"], code=1).stderr for _ in range(2))
         self.assertEqual(first, second)
         self.assertRegex(first, r":\nSend, and wait \d+ ms\nFailover\n\n")
         self.assertNotIn("recur", first)

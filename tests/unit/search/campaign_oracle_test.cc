@@ -168,7 +168,7 @@ TEST_CASE("A campaign's oracle finds a loss, takes promises, and knows the defec
   CHECK_THAT(
       campaign.run_with(program, {{"kafka.request.received", "answer", 1, "Produce", "UNKNOWN_SERVER_ERROR"}})
           .report(),
-      Catch::Contains("Fault: refuse Produce #1"));
+      Catch::Contains("(seed 1: refuse Produce #1)"));
   const sim::Result stalled = campaign.run_with(
       program, {{"kafka.request.received", "answer", 1, "OffsetFetch", "NOT_COORDINATOR", 200}});
   CHECK_THAT(stalled.report(), Catch::Contains("0 kinds of failure") && Catch::Contains("known defect"));

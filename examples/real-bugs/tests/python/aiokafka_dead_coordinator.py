@@ -28,6 +28,7 @@ async def main(tank):
     await producer.stop()
 
 
-with wavetank.start(topics=["orders"]) as tank:
+# The session is shorter than Kafka's, because it passes in real time here.
+with wavetank.start(topics=["orders"], settings={"broker.session.timeout.ms": 1000}) as tank:
     # asyncio.run() would wait for the affected producer, which cannot be stopped.
     asyncio.new_event_loop().run_until_complete(main(tank))
