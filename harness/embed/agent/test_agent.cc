@@ -109,8 +109,6 @@ class TestAgent final : public Agent {
   }
 
   void on_command(const std::string& name, const SessionCore::RunCommand& run, Callback<std::string> done) {
-    // Markers are 6 s late, and a crashed broker may have to wait for its old session to end.
-    constexpr DurationNs kRecovery_ns = 20 * kSecond_ns;
     if (window_.follow(name)) {
       follow_faults();
       injector_->disarm();
@@ -122,7 +120,22 @@ class TestAgent final : public Agent {
         });
       }
     }
-    if (fired_.empty() || (name != "end_faults" && name != "read_records")) return run(std::move(done));
+    if (name != "end_faults" && name != "read_records") return run(std::move(done));
+    // A fault of the markers fires only when they leave, which is just after the commit.
+    const TimeNs due_ns = cluster::markers_due_ns(cluster());
+    if (!fired_.empty() || injector_->armed().size() == first_armed_ || due_ns <= cluster().kernel().now())
+      return run_at_rest(name, run, std::move(done));
+    core_->runner().watch([this, due_ns] { return due_ns <= cluster().kernel().now(); }, kSecond_ns,
+                          [this, name, run, done](const StatusOr<bool>&) {
+                            follow_faults();
+                            run_at_rest(name, run, done);
+                          });
+  }
+
+  void run_at_rest(const std::string& name, const SessionCore::RunCommand& run, Callback<std::string> done) {
+    // Markers are 6 s late, and a crashed broker may have to wait for its old session to end.
+    constexpr DurationNs kRecovery_ns = 20 * kSecond_ns;
+    if (fired_.empty()) return run(std::move(done));
     tell_moment(name == "end_faults" ? kEndOfFaultsMoment : kRecordsMoment);
     const auto is_at_rest = [this] {
       return !injector_->awaits_server() && (!has_crashed_ || cluster::has_recovered(cluster())) &&
