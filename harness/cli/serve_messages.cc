@@ -83,14 +83,10 @@ Status write_ready_file(const std::string& path, const std::string& line) {
 Problems problems_of(SimulatedCluster& simulated) {
   Problems problems;
   problems.finding = simulated.kernel().finding();
-  for (const std::int32_t id : simulated.cluster().broker_ids()) {
-    const kafka::KafkaService* const service = simulated.cluster().kafka_service(id);
-    if (service == nullptr) continue;
-    for (const kafka::RefusedRequest& refused : service->refusals()) {
-      const std::string sentence = sentence_on(refused, id);
-      if (!sentence.empty()) problems.confused[refused.connection] = sentence;
-      if (refused.why.starts_with(kafka::kMissing)) problems.waited_for.insert(refused.why);
-    }
+  for (const kafka::RefusedRequest& refused : simulated.cluster().controls().refusals.latest) {
+    const std::string sentence = sentence_on(refused, refused.broker);
+    if (!sentence.empty()) problems.confused[refused.connection] = sentence;
+    if (refused.why.starts_with(kafka::kMissing)) problems.waited_for.insert(refused.why);
   }
   return problems;
 }

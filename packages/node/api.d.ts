@@ -2035,7 +2035,7 @@ export interface Refusal {
 }
 
 export interface RefusalList {
-  /** The latest of these requests at each running broker. */
+  /** All these requests, oldest first. With more than 10,000 the query fails. */
   refusals: Array<Refusal>;
 }
 

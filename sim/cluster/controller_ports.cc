@@ -101,6 +101,7 @@ void open_controller_port(Cluster& cluster, Controllers::Slot& slot) {
   kafka::apply_static_configs(cluster.broker_file(), options);
   options.num_partitions = given.default_partitions;
   options.default_replication_factor = given.default_replication_factor;
+  options.node_id = slot.id;
   options.controls = &cluster.controls();
   auto& service =
       process.emplace<kafka::ControllerService>(process, options, [&slot] { return leader_known_to(slot); });

@@ -7,6 +7,7 @@
 #include "sim/pulsar/border/kafka_clients.h"
 #include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/schemas/store.h"
+#include "sim/pulsar/topics/hand_overs.h"
 #include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::cluster {
@@ -90,6 +91,8 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   topics.metadata.timeout_ns = kSecond_ns;
   topics.metadata.broker = slot.id;
   topics.continuation = &continuation();
+  topics.clock_lead_ns = &controls_.clock_lead_ns;
+  topics.hand_overs = &process.emplace<pulsar::HandOvers>(process, *slot.broker, *slot.peers);
   topics.objects = topics.metadata;
   topics.objects.to = objects_node_;
   topics.is_main_tls = options_.security.tls();

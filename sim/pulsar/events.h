@@ -159,6 +159,7 @@ struct CursorMove {
     unstored_ack,
     unstored_cumulative_ack,
     stored,  // The writes up to the number `to` are durable.
+    closed,  // The owner has given up the topic, and begins no further write. `to` means nothing.
   };
   const broker::Partition& leader;
   const pulsar::Subscription& subscription;
@@ -166,7 +167,8 @@ struct CursorMove {
   std::int64_t to = 0;  // an ordinal
 
   bool is_about_storing() const noexcept {
-    return cause == Cause::unstored_ack || cause == Cause::unstored_cumulative_ack || cause == Cause::stored;
+    return cause == Cause::unstored_ack || cause == Cause::unstored_cumulative_ack ||
+           cause == Cause::stored || cause == Cause::closed;
   }
 };
 

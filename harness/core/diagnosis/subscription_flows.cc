@@ -122,6 +122,7 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
     case Cause::unstored_ack:
     case Cause::unstored_cumulative_ack:
     case Cause::stored:
+    case Cause::closed:
       return;
     case Cause::admin_reset:
       lapse.cause = absl::StrCat("an administrator reset it to entry ", move.to, at(now_ns));

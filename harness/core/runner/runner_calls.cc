@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/core/runner/runner.h"
+#include "harness/core/simulation/skipped_time.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
@@ -196,7 +197,10 @@ void Runner::skip_failover() {
   if (over_ || !is_failing_over() || wall_.is_shared() || clients_.is_any_there(kernel_.now())) return;
   const TimeNs before_ns = kernel_.now();
   run_for_watchers();
-  pacer_.jumped(kernel_.now() - before_ns);
+  const DurationNs gained_ns = kernel_.now() - before_ns;
+  pacer_.jumped(gained_ns);
+  if (options_.listen && to_ms(gained_ns) > 0 && !kernel_.finding() && !boundary_.interrupted())
+    record_and_execute(clock_lead_note(to_ms(gained_ns)));
 }
 
 // It ends early when a failover begins or ends, because that changes the deadlines.

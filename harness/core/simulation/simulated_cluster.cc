@@ -109,6 +109,13 @@ bool SimulatedCluster::take_moved_ports(std::string_view request) {
   return true;
 }
 
+bool SimulatedCluster::take_clock_lead(std::string_view request) {
+  const std::optional<std::int64_t> gained_ms = gained_ms_in(request);
+  DurationNs& lead_ns = cluster_.controls().clock_lead_ns;
+  if (gained_ms) lead_ns = saturating_add(lead_ns, from_ms(*gained_ms));
+  return gained_ms.has_value();
+}
+
 std::vector<BrokerWork> SimulatedCluster::work_after(std::span<const std::uint8_t> request) {
   return broker_work_after(request, cluster_);
 }

@@ -60,7 +60,8 @@ class SimulatedCluster final : public Simulated {
   bool listening(std::size_t listener) override;
   void set_address(std::size_t listener, std::string_view host, std::uint16_t port) override;
   std::string execute(std::string_view request) override {
-    if (take_introduction(request) || take_moved_ports(request)) return R"({"ok":true})";
+    if (take_introduction(request) || take_moved_ports(request) || take_clock_lead(request))
+      return R"({"ok":true})";
     if (told_) told_(request);
     if (skipped_ms_in(request) || is_campaign_note(request) || take_lag(request)) return R"({"ok":true})";
     std::string response = commands_.execute(request);
@@ -88,6 +89,7 @@ class SimulatedCluster final : public Simulated {
   void start_once();
   bool take_introduction(std::string_view request);
   bool take_moved_ports(std::string_view request);
+  bool take_clock_lead(std::string_view request);
   bool take_lag(std::string_view request);
   std::size_t first_extra() const {
     return broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);

@@ -81,6 +81,8 @@ struct DriverStats {
 
 // A connection that was broken off because its bytes made no sense to the gateway.
 struct TurnedAway {
+  static constexpr std::size_t kMostKept = 10'000;
+
   ConnectionId connection = 0;
   std::size_t listener = 0;
   std::string why;
@@ -162,6 +164,7 @@ class Driver final : private Host {
   Runner& runner() noexcept { return runner_; }
   // The last ones, oldest first. On the driver's thread only: inside call() or post().
   const std::deque<TurnedAway>& turned_away() const noexcept { return turned_away_; }
+  bool has_dropped_turned_away() const noexcept { return has_dropped_turned_away_; }
   // Replaces the plugin. Call it before start() or on the driver's thread.
   void set_plugin(std::shared_ptr<DriverPlugin> plugin) { plugin_ = std::move(plugin); }
   DriverPlugin* plugin() const noexcept { return plugin_.get(); }
@@ -254,6 +257,7 @@ class Driver final : private Host {
   std::vector<ListenerAddress> addresses_;
   DriverStats stats_;
   std::deque<TurnedAway> turned_away_;
+  bool has_dropped_turned_away_ = false;
   std::shared_ptr<DriverPlugin> plugin_;
   std::function<void(const ConnectionInput&)> input_observer_;
 };

@@ -152,10 +152,12 @@ void Driver::resume_reading(Connection& connection) {
 }
 
 void Driver::note_refusal(const Connection& connection) {
-  constexpr std::size_t kMostKept = 256;
   std::string why = connection.refusal();
   if (why.empty()) return;
-  if (turned_away_.size() >= kMostKept) turned_away_.pop_front();
+  if (turned_away_.size() == TurnedAway::kMostKept) {
+    turned_away_.pop_front();
+    has_dropped_turned_away_ = true;
+  }
   turned_away_.push_back({connection.id(), connection.listener, std::move(why), kernel_.now()});
 }
 

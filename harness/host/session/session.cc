@@ -140,6 +140,8 @@ std::string Session::with_turned_away(const std::string& refusals) const {
   StatusOr<cluster::json::object> answer = cluster::parse_object(refusals);
   cluster::json::value* list = answer.ok() ? answer->if_contains("refusals") : nullptr;
   if (list == nullptr || !list->is_array()) return refusals;
+  if (driver_->has_dropped_turned_away())
+    return cluster::error_answer("incomplete", "The list would lack earlier refusals of the listeners.");
   for (const TurnedAway& away : driver_->turned_away()) {
     cluster::json::object item;
     item["broker"] = controller_of(simulated_, away.listener).value_or(simulated_.broker_of(away.listener));

@@ -3273,7 +3273,7 @@ type Refusal struct {
 }
 
 type RefusalList struct {
-	// The latest of these requests at each running broker.
+	// All these requests, oldest first. With more than 10,000 the query fails.
 	Refusals []Refusal `json:"refusals"`
 }
 

@@ -1005,7 +1005,7 @@ class Refusal(TypedDict):
 
 
 class RefusalList(TypedDict):
-    # The latest of these requests at each running broker.
+    # All these requests, oldest first. With more than 10,000 the query fails.
     refusals: list[Refusal]
 
 

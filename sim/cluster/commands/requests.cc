@@ -291,19 +291,19 @@ struct RefusalList {
 
   void describe(Table& table) {
     table.name("RefusalList");
-    table.field("refusals", refusals, "The latest of these requests at each running broker.");
+    table.field("refusals", refusals,
+                "All these requests, oldest first. With more than 10,000 the query fails.");
   }
 };
 
 Result<RefusalList> get_refusals(const Context& context, const Nothing&) {
+  const kafka::RefusalLog& log = context.cluster.controls().refusals;
+  if (log.dropped > 0)
+    return Failure{"incomplete", "The list would lack " + std::to_string(log.dropped) + " earlier refusals."};
   RefusalList out;
-  for (const std::int32_t id : context.cluster.broker_ids()) {
-    const kafka::KafkaService* const service = context.cluster.kafka_service(id);
-    if (service == nullptr) continue;
-    for (const kafka::RefusedRequest& refused : service->refusals()) {
-      out.refusals.push_back({id, static_cast<std::int64_t>(refused.connection), std::string(refused.why),
-                              refused.detail, refused.time_ns});
-    }
+  for (const kafka::RefusedRequest& refused : log.latest) {
+    out.refusals.push_back({refused.broker, static_cast<std::int64_t>(refused.connection), refused.why,
+                            refused.detail, refused.time_ns});
   }
   return out;
 }

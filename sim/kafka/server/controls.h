@@ -58,6 +58,22 @@ class RequestLog {
   std::deque<SeenRequest> seen_;
 };
 
+// A request that was refused by closing its connection.
+struct RefusedRequest {
+  TimeNs time_ns = 0;
+  std::int32_t broker = -1;
+  std::string why;  // The name of the check.
+  std::uint64_t connection = 0;
+  std::int64_t detail = 0;
+};
+
+struct RefusalLog {
+  static constexpr std::size_t kLimit = 10'000;
+
+  std::deque<RefusedRequest> latest;  // Oldest first.
+  std::int64_t dropped = 0;
+};
+
 // The connection over which each group member and each transactional producer was last heard. It tells whose
 // sessions and transactions belong to a process that has died.
 struct Speakers {
@@ -90,6 +106,9 @@ struct Controls {
       mutation_quotas;                            // They apply across brokers, and are created on first use.
   std::shared_ptr<ProducerNames> producer_names;  // See producer_names_of().
   RequestLog requests;
+  RefusalLog refusals;
+  // Skipped failovers have put the cluster's clock so far ahead of the clocks of real clients.
+  DurationNs clock_lead_ns = 0;
   // The subjects of client certificates wait here until a broker handles the connection's first request.
   std::map<std::uint64_t, std::string> certificate_subjects;
   std::string next_client_host;  // The next connection that a broker accepts takes this address.

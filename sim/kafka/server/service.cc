@@ -7,7 +7,6 @@
 
 namespace wt::kafka {
 namespace {
-constexpr std::size_t kKeptRefusals = 256;
 constexpr std::size_t kMaxInCreation = 1000;
 }  // namespace
 
@@ -33,8 +32,12 @@ bool KafkaService::begin_creation(const std::string& topic) {
 }
 
 void KafkaService::log_refusal(std::string_view why, ConnectionId connection, std::int64_t detail) {
-  if (refusals_.size() >= kKeptRefusals) refusals_.pop_front();
-  refusals_.push_back({process_.now(), std::string(why), connection, detail});
+  RefusalLog& log = options_.controls->refusals;
+  if (log.latest.size() == RefusalLog::kLimit) {
+    log.latest.pop_front();
+    ++log.dropped;
+  }
+  log.latest.push_back({process_.now(), options_.node_id, std::string(why), connection, detail});
 }
 
 }  // namespace wt::kafka

@@ -38,6 +38,7 @@ struct QuotaWindows {
 
 // The cluster sets the members that are broker configs.
 struct ServiceOptions {
+  std::int32_t node_id = -1;
   const ReleaseProfile* profile = &default_profile();
   // Tell clients only of APIs that have a handler, instead of the profile's whole list.
   bool advertise_only_implemented = false;
@@ -55,14 +56,6 @@ struct ServiceOptions {
   QuotaWindows mutation_quota_windows;
 };
 
-// A request that was refused by closing its connection.
-struct RefusedRequest {
-  TimeNs time_ns = 0;
-  std::string why;  // name of the check
-  ConnectionId connection = 0;
-  std::int64_t detail = 0;
-};
-
 class GroupCoordinator;
 class ShareLeader;
 class TransactionCoordinator;
@@ -76,7 +69,6 @@ class KafkaService : public ProcessPart {
   const ReleaseProfile& profile() const noexcept { return *options_.profile; }
   // What ApiVersions lists.
   ApiKeySet advertised_keys() const;
-  // Null without a cluster.
   Controls* controls() const noexcept { return options_.controls; }
   // Whether requests of that API and version are taken.
   bool takes(std::int16_t key, Version version) const;
@@ -94,8 +86,8 @@ class KafkaService : public ProcessPart {
   ShareLeader& shares() noexcept { return *shares_; }
 
   void log_refusal(std::string_view why, ConnectionId connection, std::int64_t detail);
-  // The last ones, oldest first.
-  const std::deque<RefusedRequest>& refusals() const noexcept { return refusals_; }
+  // The latest ones of the whole cluster, oldest first.
+  const std::deque<RefusedRequest>& refusals() const noexcept { return options_.controls->refusals.latest; }
 
   // Topics that are being created because somebody asked for them. False when this one is, or too many are.
   bool begin_creation(const std::string& topic);
@@ -110,7 +102,6 @@ class KafkaService : public ProcessPart {
   GroupCoordinator* groups_ = nullptr;
   TransactionCoordinator* transactions_ = nullptr;
   ShareLeader* shares_ = nullptr;
-  std::deque<RefusedRequest> refusals_;
   std::set<std::string> in_creation_;
 };
 

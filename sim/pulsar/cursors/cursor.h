@@ -113,6 +113,12 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
   void flush();
   // Writes are numbered, and a change that is made now is durable once this one is.
   std::uint64_t next_write() const noexcept { return wanted_ + 1; }
+  bool is_writing() const noexcept { return writing_; }
+  // Whether somebody else writes the record, or it is gone.
+  bool is_lost() const noexcept { return lost_; }
+  ProcessId process_id() const noexcept { return process_.id(); }
+  // The cursor must be durable.
+  const StoreRate& rate() const noexcept { return store_->rate(); }
   // It is called with the number of each write that has become durable.
   void set_listener(std::function<void(std::uint64_t)> listener) { on_stored_ = std::move(listener); }
   // The mark at which the next owner would go on.
@@ -148,7 +154,7 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
   bool is_dirty_ = false;  // It has a change that no write has been asked for.
   bool awaits_flush_ = false;
   bool writing_ = false;
-  bool lost_ = false;  // somebody else writes the record, or it is gone
+  bool lost_ = false;
   bool removing_ = false;
   bool removed_ = false;
   WaitQueue changed_;

@@ -443,7 +443,8 @@ Task<void> Connection::answer_last_id([[maybe_unused]] std::shared_ptr<Connectio
   const TopicPtr topic = found->topic;
   const std::shared_ptr<Subscription> subscription = found->subscription;
   const std::shared_ptr<Compaction> compaction = found->consumer->compaction;
-  std::optional<formats::PulsarPlace> last = co_await last_message(process_, topic->shared_partition());
+  std::optional<formats::PulsarPlace> last =
+      co_await last_message(process_, topic->shared_partition(), topic->hidden_tail());
   if (compaction != nullptr) last = co_await compaction->last_message(last);
   const std::int64_t last_ordinal = last ? last->ordinal : -1;
   co_await topic->until_named(last_ordinal);

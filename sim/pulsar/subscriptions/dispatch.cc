@@ -102,7 +102,10 @@ void Subscription::keep_passed() {
 
 bool Subscription::put_off(const formats::PulsarView& view) {
   if (!limits_.delays) return false;
-  const std::int64_t due_ms = deliver_at_ms(view.payload);
+  std::int64_t due_ms = deliver_at_ms(view.payload);
+  if (due_ms <= 0) return false;
+  // The producer has taken that time from its own clock.
+  if (limits_.clock_lead_ns != nullptr) due_ms = saturating_add(due_ms, to_ms(*limits_.clock_lead_ns));
   if (due_ms <= limits_.tick.cutoff_ms(to_ms(process_.now()))) return false;
   delayed_.add(limits_.tick.rounded_ms(due_ms), view.ordinal);
   return true;

@@ -45,6 +45,7 @@ struct SubscriptionLimits {
   // A subscription with more acknowledged ranges is sent no new messages.
   std::size_t ack_ranges = std::numeric_limits<std::size_t>::max();
   DelayTick tick;
+  const DurationNs* clock_lead_ns = nullptr;  // See TopicsOptions.
   KeyRing key_ring;
   bool counts_redeliveries = true;
   bool acknowledges_batch_indexes = true;

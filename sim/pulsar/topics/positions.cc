@@ -76,23 +76,35 @@ Task<std::int64_t> first_at(Process& process, std::shared_ptr<broker::Partition>
 // in which only the next entry can be found. So stretches are read forwards, each twice as long as the one
 // behind it.
 Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
-                                                       std::shared_ptr<broker::Partition> partition) {
+                                                       std::shared_ptr<broker::Partition> partition,
+                                                       std::shared_ptr<HiddenRange> hidden) {
+  const HiddenRange known = *hidden;
+  std::optional<formats::PulsarPlace> last;
+  HiddenRange found;  // It grows towards the start, and begins anew where an entry could not be read.
   std::int64_t end = partition->ordinals().end;
-  for (std::int64_t length = 1; end > partition->ordinals().start; length *= 2) {
+  for (std::int64_t length = 1; !last && end > partition->ordinals().start; length *= 2) {
     const std::int64_t begin = std::max(partition->ordinals().start, end - length);
-    std::optional<formats::PulsarPlace> last;
-    for (std::int64_t ordinal = begin; ordinal < end;) {
+    HiddenRange tail{begin, begin};
+    while (tail.end < end) {
+      if (known.begin <= tail.end && tail.end < known.end) {
+        tail.end = known.end;
+        continue;
+      }
       const std::optional<formats::Entry> entry =
-          co_await read_one(process, partition, ordinal, Among::shown);
+          co_await read_one(process, partition, tail.end, Among::shown);
       if (!entry) break;
-      const bool is_shown = !is_aborted(*partition, entry->header);
-      if (const auto place = formats::last_place(*entry); place && is_shown) last = place;
-      ordinal = entry->header.next_ordinal();
+      tail.end = entry->header.next_ordinal();
+      const auto place = formats::last_place(*entry);
+      if (!place || is_aborted(*partition, entry->header)) continue;
+      last = place;
+      tail.begin = tail.end;
     }
-    if (last) co_return last;
-    end = begin;
+    found = {tail.begin, tail.end >= found.begin ? std::max(tail.end, found.end) : tail.end};
+    if (!last && known.begin < begin && begin <= known.end) found.begin = known.begin;
+    end = std::min(begin, found.begin);
   }
-  co_return std::nullopt;
+  if (found.begin < found.end) *hidden = found;
+  co_return last;
 }
 
 Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,

@@ -8,10 +8,17 @@
 
 namespace wt::pulsar {
 
+// These ordinals are known to show nothing, as markers and aborted messages do.
+struct HiddenRange {
+  std::int64_t begin = 0;
+  std::int64_t end = 0;
+};
+
 // Where the last message is that can be delivered; nothing when there is none. Entries that show nothing are
-// stepped over.
+// stepped over, and `hidden` spares the next search the reading of them.
 Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
-                                                       std::shared_ptr<broker::Partition> partition);
+                                                       std::shared_ptr<broker::Partition> partition,
+                                                       std::shared_ptr<HiddenRange> hidden);
 // The first ordinal whose entry was published at or after the time, or the end. As in reality this halves the
 // log, and so relies on times that grow.
 Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,

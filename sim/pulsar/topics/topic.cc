@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/pulsar/compaction/compaction.h"
+#include "sim/pulsar/topics/hand_overs.h"
 #include "sim/pulsar/topics/subscription_trace.h"
 #include "sim/pulsar/wire/commands_connect.h"
 
@@ -118,6 +119,7 @@ Task<Topic::TakeOver> Topic::take_over(std::int32_t epoch,
 // Makes the subscriptions this leader's: a former one can acknowledge nothing from then on.
 Task<void> Topic::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Topic> self) {
   co_await store_cursors(kNever_ns);
+  if (hand_overs_ != nullptr) co_await hand_overs_->until_done(partition_->identity());
   std::map<std::string, std::shared_ptr<Cursor>> found;
   while (is_kept() && leads(epoch)) {
     const TakeOver outcome = co_await take_over(epoch, found);
@@ -132,6 +134,7 @@ Task<void> Topic::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Topi
   }
   admission_ = Producers(kept_epoch());
   take_ledgers();
+  hidden_tail_ = std::make_shared<HiddenRange>();
   subscriptions_.clear();
   for (const auto& [name, cursor] : found) {
     subscriptions_[name] =
@@ -178,7 +181,7 @@ Task<void> Topic::store_cursors(TimeNs deadline_ns) {
   for (const std::shared_ptr<Cursor>& cursor : cursors) co_await cursor->until_idle(deadline_ns);
 }
 
-// The store refuses the last write if the next owner has been faster, and that repeats what a crash would.
+// The store refuses the last write if the next owner has not waited, and that repeats what a crash would.
 Task<void> Topic::hand_over(std::shared_ptr<Subscription> subscription,
                             [[maybe_unused]] std::shared_ptr<Topic> self) {
   const bool is_stored = co_await subscription->cursor().saved();
@@ -193,13 +196,18 @@ void Topic::close_clients() {
   open_epoch_ = -1;
   drop_queue();
   close_producers();
+  std::vector<std::shared_ptr<Cursor>> writing;
   for (const auto& [name, subscription] : std::exchange(subscriptions_, {})) {
     subscription->close();
     if (!subscription->cursor().is_durable()) continue;
     subscription->cursor().flush();
+    observe_cursor(*partition_, *subscription, CursorMove::Cause::closed, 0);
+    if (subscription->cursor().is_writing()) writing.push_back(subscription->shared_cursor());
     closing_.push_back(subscription->shared_cursor());
     process_.spawn(hand_over(subscription, shared_from_this()));
   }
+  if (hand_overs_ != nullptr && !writing.empty())
+    hand_overs_->announce(partition_->identity(), std::move(writing));
   changed_.notify_all();
 }
 
@@ -286,6 +294,7 @@ SubscriptionLimits Topic::limits_of_subscription() const {
   limits.key_ring = limits_.key_ring;
   limits.delays = limits_.delays;
   limits.tick = {limits_.delay_tick_ms, limits_.has_strict_delays};
+  limits.clock_lead_ns = clock_lead_ns_;
   limits.counts_redeliveries = limits_.counts_redeliveries;
   limits.acknowledges_batch_indexes = limits_.acknowledges_batch_indexes;
   limits.hashes_failover = limits_.hashes_failover;

@@ -22,9 +22,12 @@
 #include "sim/pulsar/subscriptions/subscription.h"
 #include "sim/pulsar/topics/inactive_producers.h"
 #include "sim/pulsar/topics/ledgers.h"
+#include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/producers.h"
 
 namespace wt::pulsar {
+
+class HandOvers;
 
 struct Producer {
   ProducerKey key = 0;
@@ -105,6 +108,10 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // It is null for a non-persistent topic.
   const std::shared_ptr<Compaction>& compaction() const noexcept { return compaction_; }
   void set_compaction(std::shared_ptr<Compaction> compaction) { compaction_ = std::move(compaction); }
+  const std::shared_ptr<HiddenRange>& hidden_tail() const noexcept { return hidden_tail_; }
+  // Both outlive the topic. A non-persistent topic has neither.
+  void set_hand_overs(HandOvers& hand_overs) noexcept { hand_overs_ = &hand_overs; }
+  void set_clock_lead(const DurationNs& lead_ns) noexcept { clock_lead_ns_ = &lead_ns; }
 
   // --- producers ---
   // Why a producer cannot come now, whoever else is there; nothing when it can.
@@ -274,6 +281,8 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   std::shared_ptr<broker::Partition> partition_;
   std::shared_ptr<Views> views_;
   std::shared_ptr<Compaction> compaction_;
+  HandOvers* hand_overs_ = nullptr;
+  const DurationNs* clock_lead_ns_ = nullptr;
   std::string name_;
   std::int32_t partition_index_;
   std::string prefix_;
@@ -286,6 +295,8 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
 
   // Each load has a list of its own, which its subscriptions share.
   std::shared_ptr<Ledgers> ledgers_ = std::make_shared<Ledgers>();
+  // Each load has its own, because another leader may have truncated the log.
+  std::shared_ptr<HiddenRange> hidden_tail_ = std::make_shared<HiddenRange>();
   TimeNs ledger_opened_ns_ = 0;
   std::int64_t pulsar_end_ = 0;  // Pulsar's producers have written all entries before this ordinal.
   Lane trims_{process_};

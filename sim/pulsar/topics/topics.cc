@@ -93,6 +93,8 @@ TopicPtr Topics::load(const TopicPlace& place, std::shared_ptr<broker::Partition
         process_, broker_.rules(), cursors_, std::move(partition), std::move(name), place.partition_index,
         stream::cursor_prefix(broker_.cluster_id(), {place.topic->topic_id, place.partition}));
     topic->watch_kafka_producers(broker_.traffic());
+    if (options_.hand_overs != nullptr) topic->set_hand_overs(*options_.hand_overs);
+    if (options_.clock_lead_ns != nullptr) topic->set_clock_lead(*options_.clock_lead_ns);
     topic->set_compaction(
         std::make_shared<Compaction>(process_, broker_.rules(), objects_, broker_.cluster_id(), topic));
     topic->set_limits(limits_for(broker_.image(), *place.topic));

@@ -29,6 +29,9 @@ struct TopicsOptions {
   CallOptions metadata;                 // how the store of the subscriptions' records is reached
   CallOptions objects;                  // how the store of the compacted copies is reached
   const Continuation* continuation = nullptr;  // It is the cluster's, and must be set.
+  // These two are the cluster's and the broker's, and may be null.
+  const DurationNs* clock_lead_ns = nullptr;  // The cluster's clock is so far ahead of real clients' clocks.
+  HandOvers* hand_overs = nullptr;
   bool is_main_tls = false;
   // These are the addresses of the extra listeners, by broker and Listener::id().
   std::map<std::pair<controller::BrokerId, std::string>, controller::Endpoint> extra_endpoints;

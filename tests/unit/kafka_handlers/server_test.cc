@@ -247,6 +247,20 @@ TEST_CASE("bytes that are no request cost only their own connection") {
   CHECK(sim.cluster.kafka_service(1)->refusals().size() == junk.size());
 }
 
+TEST_CASE("the list of refusals outlives a broker, and is an error once it is cut") {
+  KafkaSim sim(brokers(2));
+  auto connection = sim.connect(2);
+  sim.send_bytes(connection, Slice::copy_of(std::string_view("GET / HTTP/1.1\r\n\r\n")));
+  CHECK_FALSE(sim.receive(connection, kSecond_ns));
+  sim.cluster.crash(2);
+  const auto list = [&sim] { return sim.commands.query(R"({"get":"refusals"})"); };
+  CHECK_THAT(list(), Catch::Contains(R"("broker":2)"));
+  for (std::size_t i = 1; i < RefusalLog::kLimit; ++i) sim.cluster.kafka_service(1)->log_refusal("why", i, 0);
+  CHECK(list().starts_with(R"({"ok":true)"));
+  sim.cluster.kafka_service(1)->log_refusal("why", 0, 0);
+  CHECK_THAT(list(), Catch::Contains("incomplete"));
+}
+
 TEST_CASE("a frame that never becomes whole holds nothing up") {
   KafkaSim sim(brokers(1));
   auto bystander = sim.connect(1), slow = sim.connect(1);

@@ -222,6 +222,29 @@ TEST_CASE("only a crash within a minute repeats acknowledged messages") {
   CHECK(tank.consume() == (end == "crash" ? Texts{"b", "c"} : Texts()));
 }
 
+TEST_CASE("the next owner waits for the cursors of a slow one, but not of one that is stuck") {
+  const std::string end = GENERATE("move", "unload");
+  const bool is_stuck = GENERATE(false, true);
+  CAPTURE(end, is_stuck);
+  Tank tank;
+  tank.write({"a", "b", "c"});
+  tank.consume({"a", "b", "c"});
+  FaultRule slow;
+  slow.point = "metadata.cas";
+  slow.broker = tank.leader("one");
+  slow.action = is_stuck ? FaultAction::refuse : FaultAction::delay;
+  slow.delay_ns = is_stuck ? 0 : 500 * kMillisecond_ns;
+  REQUIRE(tank.cluster.rules().add(slow).ok());
+  if (end == "move") {
+    tank.do_command(R"({"do":"move_leader","topic":"one"})");
+  } else {
+    tank.must("PUT " + kPath + "/unload");
+  }
+  REQUIRE(tank.leader("one") != slow.broker);
+  if (is_stuck) tank.run(5 * kSecond_ns);
+  CHECK(tank.consume() == (is_stuck ? Texts{"b", "c"} : Texts()));
+}
+
 TEST_CASE("without a rate limit, a cursor stores every acknowledgement") {
   Tank tank(Settings{{"managedLedgerDefaultMarkDeleteRateLimit", "0"}});
   tank.write({"a", "b", "c"});

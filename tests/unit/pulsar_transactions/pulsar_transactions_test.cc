@@ -85,6 +85,29 @@ TEST_CASE("a Pulsar transaction is atomic whichever of its fault points crashes"
   CHECK(sim.finding().empty());
 }
 
+TEST_CASE("the search for the last message reads an aborted tail only once") {
+  cluster::ClusterOptions options;
+  options.cache_entries = 0;
+  PulsarTransactionSim sim(options);
+  sim.create_topic("t");
+  REQUIRE(sim.write("t", "first"));
+  REQUIRE(sim.write("t", "kept"));
+  for (int i = 0; i < 20; ++i) write_and_end(sim, "t", "dropped", TxnAction::abort);
+  auto reader = sim.client(sim.leader("t"));
+  REQUIRE(sim.subscribe(reader, sim.subscription(sim.partition_of("t"), "s")));
+  REQUIRE(sim.next_message(reader) == "first");
+  REQUIRE(sim.next_message(reader) == "kept");
+  CHECK(sim.last_message(reader).value().last_message_id.entry_id == 1);
+  write_and_end(sim, "t", "dropped", TxnAction::abort);
+  // All entries together would now take longer than the client waits.
+  sim.do_command(R"({"do":"add_rule","point":"objects.get","action":"delay","delay_ms":50})");
+  CHECK(sim.last_message(reader).value().last_message_id.entry_id == 1);
+  sim.do_command(R"({"do":"remove_rules"})");
+  write_and_end(sim, "t", "new", TxnAction::commit);
+  REQUIRE(sim.next_message(reader) == "new");
+  CHECK(sim.last_message(reader).value().last_message_id.entry_id == sim.ids["new"].entry_id);
+}
+
 TEST_CASE("both kinds of transactions share a partition through a cleaning and a new leader") {
   PulsarTransactionSim sim;
   sim.do_command(
