@@ -26,6 +26,18 @@ void RetentionWatch::see_limits(const std::string& topic, std::int64_t time_ms, 
   lower_limit(limits.size_bytes, size_bytes);
 }
 
+void RetentionWatch::see_pulsar_limits(const std::string& topic, std::int64_t time_ms,
+                                       std::int64_t size_bytes) {
+  Limits& limits = permissions_[topic].pulsar_limits;
+  lower_limit(limits.time_ms, time_ms);
+  lower_limit(limits.size_bytes, size_bytes);
+}
+
+void RetentionWatch::see_release(const broker::PartitionIdentity& partition, std::int64_t ordinal) {
+  std::int64_t& released = permissions_[partition.topic].releases[partition.index];
+  released = std::max(released, ordinal);
+}
+
 void RetentionWatch::see_deletion(const Place& place, std::int64_t offset) {
   permissions_[place.first].deletions[place.second].insert(offset);
 }
@@ -44,14 +56,18 @@ void RetentionWatch::see_trim(const broker::Partition& leader, clients::History:
   const std::multiset<std::int64_t>& deletions = permission.deletions[identity.index];
   trims_[{identity.topic, identity.index}].push_back(
       {now, identity.topic_id, to_ms(leader.kernel().now()), leader.log_start_offset(),
-       leader.log_end_offset(), deletions.empty() ? 0 : *deletions.rbegin(), permission.limits});
+       leader.log_end_offset(), deletions.empty() ? 0 : *deletions.rbegin(), permission.limits,
+       permission.pulsar_limits, permission.releases[identity.index]});
 }
 
 bool RetentionWatch::Trim::may_take(const Append& append, std::int64_t offset,
                                     std::int64_t record_bytes) const {
-  return offset < deleted_before ||
-         (limits.size_bytes && (end - offset) * record_bytes >= *limits.size_bytes) ||
-         (limits.time_ms && time_ms - *limits.time_ms >= append.oldest_ms);
+  const auto is_beyond = [&](const Limits& kept) {
+    return (kept.size_bytes && (end - offset) * record_bytes >= *kept.size_bytes) ||
+           (kept.time_ms && time_ms - *kept.time_ms >= append.oldest_ms);
+  };
+  return offset < deleted_before || is_beyond(limits) ||
+         (append.header.next_ordinal() <= released_ordinal && is_beyond(pulsar_limits));
 }
 
 void RetentionWatch::check(const clients::History& history, const clients::Audit& audit,
@@ -63,7 +79,7 @@ void RetentionWatch::check(const clients::History& history, const clients::Audit
     if (clients::may_be_lost(audit, write.place, offset, false)) return;
     // Retention judges a segment by the records that the cleaner has left in it, which may be older.
     const bool is_unclear = audit.deleted.contains(write.place.first) || !writes.is_kept_once(write);
-    if (trim.limits.time_ms && audit.compacted.contains(write.place.first) &&
+    if ((trim.limits.time_ms || trim.pulsar_limits.time_ms) && audit.compacted.contains(write.place.first) &&
         (is_unclear || removals.may_be_compacted(write, trim.at)))
       return;
     findings.add(clients::AnomalyKind::lost, {write.place, trim.at},

@@ -26,6 +26,10 @@ class RetentionWatch {
   // What a setting has permitted stays permitted, because a broker may not have heard of its change. A
   // negative value is no limit.
   void see_limits(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes);
+  // These limits apply only to what see_release() has released.
+  void see_pulsar_limits(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes);
+  // No subscription holds an entry before this ordinal.
+  void see_release(const broker::PartitionIdentity& partition, std::int64_t ordinal);
   // With the offset -1, a later see_resolved_end() says how far the deletion goes.
   void see_deletion(const Place& place, std::int64_t offset);
   void withdraw_deletion(const Place& place, std::int64_t offset);
@@ -43,6 +47,8 @@ class RetentionWatch {
   };
   struct Permission {
     Limits limits;
+    Limits pulsar_limits;
+    std::map<std::int32_t, std::int64_t> releases;                  // Their highest ordinals, by partition.
     std::map<std::int32_t, std::multiset<std::int64_t>> deletions;  // Their offsets, by partition.
   };
   struct Trim {
@@ -53,6 +59,8 @@ class RetentionWatch {
     std::int64_t end = 0;
     std::int64_t deleted_before = 0;
     Limits limits;
+    Limits pulsar_limits;
+    std::int64_t released_ordinal = 0;
 
     bool may_take(const Append& append, std::int64_t offset, std::int64_t record_bytes) const;
   };

@@ -155,8 +155,12 @@ void SettingsWatch::see_cluster(const MetadataImage& before, const MetadataImage
 }
 
 void SettingsWatch::see_limits(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes) {
-  constexpr std::int64_t kUsualRetention_ms = to_ms(kHour_ns) * 24 * 7;
   retention_.see_limits(topic, time_ms, size_bytes);
+  expect_trims(topic, time_ms, size_bytes);
+}
+
+void SettingsWatch::expect_trims(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes) {
+  constexpr std::int64_t kUsualRetention_ms = to_ms(kHour_ns) * 24 * 7;
   if (size_bytes >= 0 || (time_ms >= 0 && time_ms < kUsualRetention_ms))
     audit_.trimmed_from.try_emplace(topic, now_);
 }
@@ -188,7 +192,8 @@ void SettingsWatch::see_configs(const MetadataImage& image, const TopicState& to
 
 void SettingsWatch::see_policies(const MetadataImage& image, const TopicState& topic) {
   const PulsarRetention retention = pulsar_retention_of(cluster_, image, topic);
-  see_limits(topic.name, retention.time_ms, retention.size_bytes);
+  retention_.see_pulsar_limits(topic.name, retention.time_ms, retention.size_bytes);
+  expect_trims(topic.name, retention.time_ms, retention.size_bytes);
   if (!cluster_.options().pulsar) return;
   const std::string* const given = topic.property(broker::kEntryFormatProperty);
   const std::string format =

@@ -47,6 +47,7 @@ class SettingsWatch {
   void see_configs(const controller::MetadataImage& image, const controller::TopicState& topic);
   void see_policies(const controller::MetadataImage& image, const controller::TopicState& topic);
   void see_limits(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes);
+  void expect_trims(const std::string& topic, std::int64_t time_ms, std::int64_t size_bytes);
   void see_topic(const controller::TopicState* before, const controller::TopicState* now);
   void see_resource(const controller::MetadataImage& before, const controller::MetadataImage& now,
                     const controller::ConfigResource& resource);

@@ -70,18 +70,38 @@ bool SubscriptionWatch::was_lost(const Key& key, const clients::History::Deliver
   });
 }
 
+bool SubscriptionWatch::UnstoredAck::is_neglected() const {
+  const std::shared_ptr<const pulsar::Cursor> own = cursor.lock();
+  return own != nullptr && !own->is_lost() && own->next_write() <= write;
+}
+
 void SubscriptionWatch::see_storing(const events::CursorMove& move) {
-  const pulsar::Cursor& cursor = *move.subscription.shared_cursor();
-  const std::int32_t epoch = cursor.record().leader_epoch;
+  using Cause = events::CursorMove::Cause;
+  const std::shared_ptr<pulsar::Cursor>& cursor = move.subscription.shared_cursor();
+  const std::int32_t epoch = cursor->record().leader_epoch;
   std::vector<UnstoredAck>& acks = unstored_[{place_of(move.leader), move.subscription.name()}];
-  if (move.cause != events::CursorMove::Cause::stored) {
-    acks.push_back({history_.last, epoch, cursor.next_write(), move.to,
-                    move.cause == events::CursorMove::Cause::unstored_cumulative_ack});
+  if (move.cause == Cause::stored || move.cause == Cause::closed) {
+    std::erase_if(acks, [&](const UnstoredAck& one) {
+      return one.leader_epoch == epoch &&
+             (move.cause == Cause::closed ? one.is_neglected() : std::cmp_less_equal(one.write, move.to));
+    });
     return;
   }
-  std::erase_if(acks, [&](const UnstoredAck& one) {
-    return one.leader_epoch == epoch && std::cmp_less_equal(one.write, move.to);
-  });
+  acks.push_back({history_.last, epoch, cursor->next_write(), move.to,
+                  move.cause == Cause::unstored_cumulative_ack,
+                  saturating_add(move.leader.kernel().now(), cursor->rate().flush_ns), cursor});
+}
+
+// A crash excuses no acknowledgement that the periodic flush should have begun to store.
+void SubscriptionWatch::see_process(const events::ProcessChange& change, TimeNs now_ns) {
+  if (change.kind == events::ProcessChange::Kind::paused) paused_.insert(change.process);
+  if (change.kind != events::ProcessChange::Kind::killed || paused_.erase(change.process) > 0) return;
+  for (auto& [key, acks] : unstored_) {
+    std::erase_if(acks, [&](const UnstoredAck& one) {
+      return one.flush_due_ns < now_ns && one.is_neglected() &&
+             one.cursor.lock()->process_id() == change.process;
+    });
+  }
 }
 
 bool SubscriptionWatch::has_outlived(const broker::Partition& leader, std::int64_t ordinal) const {

@@ -4,12 +4,19 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "harness/check/witness/settings_watch.h"
+#include "sim/kernel/events.h"
 #include "sim/pulsar/events.h"
+
+namespace wt::pulsar {
+class Cursor;
+}
 
 namespace wt::harness::check {
 
@@ -24,8 +31,10 @@ class SubscriptionWatch {
                     std::int64_t ordinal);
   // An expiry becomes an excuse only if its subject is old enough.
   void see_move(const events::CursorMove& move);
+  void see_process(const events::ProcessChange& change, TimeNs now_ns);
   // Sets `Delivery::by_owner` unless a former owner may have sent the message. Withdraws
-  // `Delivery::confirmed` where another owner has repeated a message whose acknowledgement was never stored.
+  // `Delivery::confirmed` where another owner has repeated a message whose acknowledgement was never stored,
+  // unless its owner has failed to begin a write that was due.
   void attribute();
 
  private:
@@ -37,6 +46,11 @@ class SubscriptionWatch {
     std::uint64_t write = 0;  // It is stored with this write of its cursor.
     std::int64_t ordinal = 0;
     bool is_cumulative = false;
+    TimeNs flush_due_ns = 0;
+    std::weak_ptr<const pulsar::Cursor> cursor;
+
+    // Whether its owner could still begin that write, and has not.
+    bool is_neglected() const;
   };
 
   void see_storing(const events::CursorMove& move);
@@ -57,6 +71,7 @@ class SubscriptionWatch {
   // When and in which leader epoch each entry was sent, by subscription and ordinal.
   std::multimap<std::pair<Key, std::int64_t>, std::pair<clients::History::Moment, std::int32_t>> dispatches_;
   std::map<Key, std::vector<UnstoredAck>> unstored_;
+  std::set<ProcessId> paused_;  // The timers of these processes may have been late.
   // The leader epoch and the time of each subscription's last delivery.
   std::map<Key, std::pair<std::int32_t, std::int64_t>> last_deliveries_;
 };

@@ -20,6 +20,7 @@
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/response_faults.h"
+#include "sim/pulsar/topics/topics.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_publish.h"
 
@@ -225,6 +226,21 @@ void Witness::on_append_stored(const events::AppendStored& event) {
 }
 
 // --- removals ---
+
+// Pulsar's retention may take only what all durable subscriptions have acknowledged.
+void Witness::on_retention(const events::Retention& event) {
+  const broker::PartitionIdentity& identity = event.leader.identity();
+  const pulsar::Topics* const topics = cluster_.pulsar_topics(event.leader.leader());
+  const pulsar::TopicPtr topic =
+      topics == nullptr ? nullptr : topics->loaded(identity.topic_id, identity.index);
+  if (topic == nullptr || topic->open_epoch() < 0) return;
+  std::int64_t first_held = event.leader.ordinals().end;
+  for (const auto& [name, subscription] : topic->subscriptions()) {
+    if (subscription->cursor().is_durable())
+      first_held = std::min(first_held, subscription->cursor().acks().mark());
+  }
+  retention_.see_release(identity, first_held);
+}
 
 void Witness::on_trim(const events::Trim& event) {
   const broker::Partition& leader = event.leader;

@@ -62,6 +62,7 @@ class Witness final : public Observer {
   void on_schema_response(const events::SchemaResponse& event) override;
   void on_append(const events::Append& event) override;
   void on_append_stored(const events::AppendStored& event) override;
+  void on_retention(const events::Retention& event) override;
   void on_trim(const events::Trim& event) override;
   void on_out_of_order_batch(const events::OutOfOrderBatch& event) override {
     restarts_.see_out_of_order(event.leader, event.batch.header);
@@ -71,6 +72,9 @@ class Witness final : public Observer {
   }
   void on_offset_expiry(const events::OffsetExpiry& event) override;
   void on_cursor_move(const events::CursorMove& move) override { subscriptions_.see_move(move); }
+  void on_process_change(const events::ProcessChange& change) override {
+    subscriptions_.see_process(change, cluster_.kernel().now());
+  }
   void on_dispatch(const events::Dispatch& event) override {
     subscriptions_.see_delivery(event.leader, event.subscription, event.ordinal);
   }
