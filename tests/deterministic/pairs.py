@@ -135,6 +135,7 @@ def test_lso(wavetank, bug):
     writer = Writer(wavetank.client_config(), False)
     writer.prepare("a")
     writer.commit()
+    time.sleep(0.1)  # Without a fault, the markers have arrived by then.
     assert restore(wavetank.client_config(group="restore"), bug) == ["a"]
 
 
