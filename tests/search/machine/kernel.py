@@ -24,7 +24,7 @@ poweroff -f
 
 
 def pack_guest(root, archive):
-    for name in "bin", "proc", "dev", "tmp", "work":
+    for name in "bin", "etc", "proc", "dev", "tmp", "work":
         (root / name).mkdir(parents=True)
     programs = {"wavetank": PROGRAM, "billing": BUILD / "bin/process_billing", "sh": "/bin/sh",
                 "busybox": shutil.which("busybox")}
@@ -34,6 +34,7 @@ def pack_guest(root, archive):
         for library in re.findall(r"\s/(\S+) \(", libraries):
             (root / library).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy("/" + library, root / library)
+    shutil.copy("/etc/ld.so.cache", root / "etc")  # The C++ runtime may be outside the loader's default folders.
     pack_initrd(root, INIT, archive)
 
 
