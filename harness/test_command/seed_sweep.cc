@@ -128,14 +128,16 @@ void drop_passed_seed(const TestRun& run, bool is_last) {
   std::filesystem::remove_all(run.folder, ignored);
 }
 
-void repeat_failure(const TestRun& run, int code) {
+void repeat_failure(const TestRun& run, int code,
+                    const std::function<bool(const TestRun&)>& has_failed_test) {
   const TestRun again = run.sibling(run.seed, "again");
   if (const std::optional<RunPlan> plan = RunPlan::find_in(run.folder)) plan->save(again.folder);
   tell_user("Running that seed once more.");
   int second_code = run_apart(again);
   if (ending_signal() != 0) return;
   std::ifstream output(again.output_file());
-  if (second_code == 0 && !run.allowed.contains(kAllowHiddenFailure) && RunnerSummary::of(output).has_failure)
+  if (second_code == 0 && !run.allowed.contains(kAllowHiddenFailure) &&
+      (RunnerSummary::of(output).has_failure || (has_failed_test && has_failed_test(again))))
     second_code = kExitMissed;
   if (second_code == code) return tell_user("It has failed again.");
   tell_user(

@@ -23,7 +23,9 @@ void try_seeds(const TestRun& run, std::uint64_t count, std::size_t jobs, const 
 void report_failed_seed(const TestRun& run, std::uint64_t passed, SweepTally& tally);
 // Removes its folder. The private files of a sweep's last seed stand for those of all.
 void drop_passed_seed(const TestRun& run, bool is_last);
-void repeat_failure(const TestRun& run, int code);
+// `has_failed_test` says whether a run that has exited with 0 had a failure that its output does not show.
+void repeat_failure(const TestRun& run, int code,
+                    const std::function<bool(const TestRun&)>& has_failed_test = nullptr);
 
 // Reports the lowest seed that fails, leaves it in `run`, and returns its exit code.
 int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs);

@@ -291,8 +291,9 @@ import "testing"
 func TestShop(t *testing.T) { t.Fail() }
 """})
         self.outside("go", "test", "-vet=off", "-c")
-        self.sweep(["sh", "-c", "./shop.test >/dev/null 2>&1; true"], code=0, seeds=2)
-        self.assertIn("In 2 of 2 seeds, a test has failed", self.said)
+        self.sweep(["sh", "-c", "./shop.test >/dev/null 2>&1; true"], code=1, seeds=2)
+        self.assertIn("behind a pipe: TestShop", self.said)
+        self.assertIn("It has failed again", self.said)
         self.assertNotIn("skipped all tests", self.said)
 
     def test_catch2(self):
@@ -329,11 +330,12 @@ func TestShop(t *testing.T) { t.Fail() }
     def test_subtests_count_in_place_of_their_test(self):
         self.write(endings.SUBTESTS)
         self.outside("go", "test", "-vet=off", "-c")
-        for command, counts in ((["./shop.test"], "1 test passed, 2 skipped"),
-                                (["node", "--test"], "1 test passed, 2 skipped"),
-                                (["./shop.test", "-test.run=Shop/typo"], "(?s)or found none.* 0 tests passed")):
+        for command in ["./shop.test"], ["node", "--test"]:
             self.sweep([*SERVE, "--", *command], code=0, seeds=1)
-            self.assertRegex(self.said, counts)
+            self.assertIn("1 test passed, 2 skipped", self.said)
+        none = self.judged([*SERVE, "--", "./shop.test", "-test.run=Shop/typo"], "--max-delay=1s", "--seeds=1",
+                           code=11)
+        self.assertIn("or found none", none.stderr)
 
     def test_maven(self):
         self.write(impatient.JAVA)

@@ -257,7 +257,10 @@ bool DelaySweep::take(const TestRun& seed, int code) {
     code_ = code;
     report_failed_seed(first_failed_ = seed, seed.seed - run_.seed, tally_);
     verdict.print();
-    repeat_failure(seed, code);
+    repeat_failure(seed, code, [](const TestRun& again) {
+      const WholeRun repeated(again, 0);
+      return std::ranges::any_of(repeated.endings(), [](const auto& one) { return one.second.has_failed(); });
+    });
   } else {
     for (const std::string& warning : whole.suite().warnings()) tally_.warn_once(warning);
   }
