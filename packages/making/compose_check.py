@@ -41,7 +41,7 @@ _OTHER_STARTS = (
 
 
 def _health_checks() -> dict[str, list[str]]:
-    blocks = examples(ROOT / "docs/start/container.md", "bash")
+    blocks = examples(ROOT / "docs/start/any-language.md", "bash")
     return {
         found[1].lower(): found[2].splitlines()
         for block in blocks

@@ -119,7 +119,10 @@ def private_root(folder):
 
 def check(place):
     """Follows the pages that install these packages."""
+    # The samples of the container image need Docker.
+    sections = {"any-language": ("Install", "Write a first test"), "cpp": ("",)}
     for page in ["any-language"] + ([] if place.library is None else ["cpp"]):
         folder = place.empty(f"deb-{page}")
         # The real sudo would drop the variables, and apt would install into the machine itself.
-        place.follow(f"docs/start/{page}.md", folder, prelude='sudo() { "$@"; }\n', **private_root(folder))
+        place.follow(f"docs/start/{page}.md", folder, prelude='sudo() { "$@"; }\n', sections=sections[page],
+                     **private_root(folder))

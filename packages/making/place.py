@@ -46,8 +46,8 @@ class Place:
         folder.mkdir(parents=True)
         return folder
 
-    def follow(self, page, folder, prelude="", **variables):
-        """Runs the samples of a page in `folder`, as printed, with the packages of this version in $WAVETANK_DIST."""
+    def follow(self, page, folder, prelude="", sections=("",), **variables):
+        """Runs the samples of a page or of its sections in `folder`, with this version's packages in $WAVETANK_DIST."""
         # The pages name packages by wildcards, which would also match those of an earlier version.
         dist = self.empty("dist")
         for path in self.dist.iterdir():
@@ -55,7 +55,8 @@ class Place:
                 (dist / path.name).symlink_to(path)
         (folder / "dist").symlink_to(dist)
         try:
-            (folder / "page.sh").write_text(prelude + script_of(self.root / page))
+            scripts = [script_of(self.root / page, section) for section in sections]
+            (folder / "page.sh").write_text(prelude + "".join(scripts))
             return run("bash", "page.sh", folder=folder, WAVETANK_DIST=dist, no_proxy=no_proxy(), **variables)
         except ValueError as mistake:
             raise CheckFailed(str(mistake)) from mistake

@@ -56,8 +56,8 @@ class Site(unittest.TestCase):
     def test_no_sample_is_cut_off(self):
         for width in (420, 1366):
             self.page.look(width, 800)
-            for name in ("index.html", "start/tutorial.html", "embed/fencing.html", "search/found-bugs.html",
-                         "search/systems.html", "search/ci.html"):
+            for name in ("index.html", "start/tutorial.html", "embed/fencing.html", "search/systems.html",
+                         "search/promises.html", "source/examples/real-bugs/programs/index.html"):
                 self.open(name)
                 hidden = "[...document.querySelectorAll('pre > code')].map(c => c.scrollWidth - c.clientWidth)"
                 self.assertEqual({0}, set(self.page.run(hidden)), (name, width))

@@ -1,4 +1,4 @@
-"""Installs the programs of docs/search/found-bugs.md, runs its commands, and fails unless they print its findings.
+"""Follows examples/real-bugs/programs/README.md, and fails unless its commands print its findings.
 
 examples:
   found_bugs.py                   run every entry
@@ -20,7 +20,7 @@ from making.pages import script_of, section_of  # noqa: E402
 from making.place import CheckFailed, no_proxy, run  # noqa: E402
 from shown import require_printed  # noqa: E402
 
-PAGE = ROOT / "docs/search/found-bugs.md"
+PAGE = ROOT / "examples/real-bugs/programs/README.md"
 # Each program has a section of the page, whose heading is its name and version.
 PROGRAMS = {
     # Pathway does not start with a later SDK of OpenTelemetry.

@@ -7,17 +7,16 @@ from making.pages import script_of, section_of
 from making.place import ROOT, CheckFailed, fetch, no_proxy, run
 from shown import require_printed
 
-# In the order in which they need each other's files: a page, its section or all of it, and the fault behind the output
-# that it shows.
+# In the order in which they need each other's files: a page, its section, and the fault behind its output.
 GUIDES = (
     ("explore.md", "A first search", "kill after OffsetCommit orders by billing #1"),
-    ("ci.md", "", "kill after OffsetCommit orders by billing #1"),
+    ("promises.md", "Run a search in CI", "kill after OffsetCommit orders by billing #1"),
     ("systems.md", "Add PostgreSQL", "kill before Produce placed by shop #1"),
     ("systems.md", "Add an HTTP API", "web.py: crash before response to POST /orders #1"),
     ("systems.md", "Add another peer", "kill before OffsetCommit orders by cashier #1"),
     ("systems.md", "C++", None),
-    ("promises.md", "", "kill before OffsetCommit signups by greeter #1"),
-    ("first-finding.md", "", "kill after OffsetCommit orders by billing #1"),
+    ("promises.md", "State what may differ", "kill before OffsetCommit signups by greeter #1"),
+    ("explore.md", "From a finding to a green CI", "kill after OffsetCommit orders by billing #1"),
 )
 
 
@@ -57,4 +56,4 @@ def follow(place, is_whole):
                      **variables, **({} if is_whole or not fault else only(fault)))
         require_printed(name, section_of(page, section), output)
     if "<failure" not in (folder / "explore.xml").read_text():
-        raise CheckFailed("the JUnit report of ci.md has no failure")
+        raise CheckFailed("the JUnit report of the search in CI has no failure")

@@ -66,7 +66,7 @@ PARTS = {
     "clients": _clients("Further client libraries, whose recordings three builds replay", "clients"),
     "more-clients": _clients("The same for older and rarer clients, and for command-line tools", "more-clients"),
     "real-bugs": Part("The bugs of released clients and programs", (_tests("real-bugs"),),
-                      reads=("docs/search/found-bugs.md", "docs/embed/real-bugs.md")),
+                      reads=("examples/real-bugs/programs/README.md", "docs/embed/real-bugs.md")),
     "packages": Part("The other packages, and projects that use the library",
                      (_tests("packages"), "./dev package --quick --check program library node java go deb container"),
                      ignores=_CATCH_TESTS),

@@ -50,8 +50,7 @@ nav:
           - Java: start/java.md
           - Node: start/node.md
           - Go: start/go.md
-          - Other languages: start/any-language.md
-          - In a container: start/container.md
+          - Other languages and containers: start/any-language.md
       - Tutorial in C++: start/tutorial.md
       - Tutorial in Python: start/tutorial-python.md
   - Embed in a unit test:
@@ -76,14 +75,10 @@ nav:
           - Deterministic tests: embed/deterministic.md
           - A test under faults: campaigns/tests.md
           - Find a flaky test: embed/flaky.md
-          - Test with a database: embed/databases.md
       - Search a service:
           - First search: search/explore.md
-          - From a finding to a green CI: search/first-finding.md
           - Databases and other servers: search/systems.md
-          - Results and promises: search/promises.md
-          - Run a search in CI: search/ci.md
-          - Bugs found in real programs: search/found-bugs.md
+          - Promises, passes and CI: search/promises.md
   - What is simulated:
       - Shared storage: simulated/storage.md
       - Entry formats: simulated/interoperability.md
