@@ -66,7 +66,6 @@ nav:
       - Load and dump: replay/data.md
   - Fault campaigns:
       - Your own class: campaigns/campaigns.md
-      - Keep and debug a failure: campaigns/failures.md
       - Your own program: campaigns/processes.md
       - Fuzzing: campaigns/fuzzing.md
   - More ways to test:
@@ -109,7 +108,7 @@ nav:
           - wavetank test --max-delay: reference/test-delays.md
           - wavetank test --faults: reference/test-faults.md
           - Steps and clients of a scenario: reference/scenario-steps.md
-          - Simulated clients: reference/simulated-clients.md
+          - Campaigns and simulated clients: reference/campaigns.md
           - Recordings and data files: reference/recording-files.md
           - Deliveries: reference/deliveries.md
           - Incidents: reference/incidents.md
@@ -122,7 +121,6 @@ nav:
           - Processes: reference/processes.md
           - Peers: reference/peers.md
           - Steps and findings: reference/findings.md
-          - The fuzzer: reference/fuzzer.md
           - The history checker: reference/history-checker.md
           - Known client defects: reference/client-defects.md
       - Lists:

@@ -172,7 +172,7 @@ TEST_CASE("The manual has the table of calls") {
              (row.can_fail() ? cell(row.no_failure_with_effect) : "No") + " |\n";
   }
   std::ostringstream page;
-  page << std::ifstream(WT_SOURCE_DIR "/docs/reference/simulated-clients.md").rdbuf();
+  page << std::ifstream(WT_SOURCE_DIR "/docs/reference/campaigns.md").rdbuf();
   CHECK_THAT(page.str(), Catch::Contains("---|\n" + table + "\n"));
 }
 
