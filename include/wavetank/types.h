@@ -169,7 +169,7 @@ struct Options {
   std::int64_t max_offload_lag_bytes = 64 << 20;
   bool start_stopped = false;  // The controller and the brokers start only on command.
 
-  int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/simulated/quorum.md).
+  int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/simulated/replication.md).
 
   // These dumps or outputs of `kcat -J` are loaded after `topics` are created (docs/replay/data.md).
   std::vector<std::string> load{};

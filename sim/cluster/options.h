@@ -25,7 +25,7 @@ struct ClusterOptions {
   TimeNs epoch_ns = kDefaultEpoch_ns;
   std::int32_t brokers = 3;
   std::int32_t first_broker_id = 1;
-  std::int32_t controllers = 1;       // More than one form a quorum (docs/simulated/quorum.md).
+  std::int32_t controllers = 1;       // More than one form a quorum (docs/simulated/replication.md).
   std::string cluster_id;             // empty: drawn from the seed
   std::vector<std::string> racks;     // broker.rack, by broker; missing or empty: none
   std::string profile = "kafka-4.4";  // sim/kafka/profiles

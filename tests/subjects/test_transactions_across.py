@@ -1,4 +1,4 @@
-"""Real readers meet the other protocol's transactions, as docs/simulated/between-protocols.md says."""
+"""Real readers meet the other protocol's transactions, as docs/simulated/interoperability.md says."""
 import itertools
 import subprocess
 import sys

@@ -80,17 +80,13 @@ nav:
           - Promises, passes and CI: search/promises.md
   - What is simulated:
       - Shared storage: simulated/storage.md
-      - Entry formats: simulated/interoperability.md
-      - Between the protocols: simulated/between-protocols.md
+      - Entry formats and interoperability: simulated/interoperability.md
       - Schema evolution: simulated/pulsar-schemas.md
       - External schemas (PIP-420): simulated/external-schemas.md
       - Kafka: simulated/kafka.md
       - Pulsar: simulated/pulsar.md
       - Transactions and the LSO: simulated/transactions.md
-      - Replication: simulated/replication.md
-      - The controller quorum: simulated/quorum.md
-      - Share groups: simulated/share-groups.md
-      - Streams groups: simulated/streams-groups.md
+      - Replication and the quorum: simulated/replication.md
       - The schema registry: simulated/schemas.md
       - Security: simulated/security.md
       - What is missing or differs: simulated/differences.md
