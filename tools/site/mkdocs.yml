@@ -134,7 +134,6 @@ nav:
       - Changelog: changelog.md
   - Development:
       - Architecture: development/architecture.md
-      - The scheduler: development/scheduler.md
-      - Design reasons: development/design-reasons.md
+      - Design reasons and the scheduler: development/design-reasons.md
       - Contributing: development/contributing.md
       - Benchmarks: development/benchmarks.md
