@@ -9,7 +9,7 @@ class KnownFindings {
  public:
   explicit KnownFindings(Summary earlier);
 
-  // Whether the earlier search has had this failure. docs/reference/findings.md gives the rules.
+  // Whether the earlier search has had this failure. docs/reference/explore.md gives the rules.
   bool has(const Outcome& failure) const;
   // Marks the known runs, turns the known findings into lines, and names those that have gone. `is_whole`
   // says that no option has left out a fault.

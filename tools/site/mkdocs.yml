@@ -101,8 +101,6 @@ nav:
           - Fault rules: reference/rules.md
           - Outcomes and exit codes: reference/outcomes.md
           - wavetank test: reference/test-command.md
-          - wavetank test --max-delay: reference/test-delays.md
-          - wavetank test --faults: reference/test-faults.md
           - Steps and clients of a scenario: reference/scenario-steps.md
           - Campaigns and simulated clients: reference/campaigns.md
           - Recordings and data files: reference/recording-files.md
@@ -113,10 +111,7 @@ nav:
           - Control functions: reference/control-functions.md
       - Searches:
           - Explore: reference/explore.md
-          - The oracle and promises: reference/oracle.md
-          - Processes: reference/processes.md
-          - Peers: reference/peers.md
-          - Steps and findings: reference/findings.md
+          - Processes and peers: reference/processes.md
           - The history checker: reference/history-checker.md
           - Known client defects: reference/client-defects.md
       - Lists:

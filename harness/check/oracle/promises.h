@@ -1,4 +1,4 @@
-// What the user says may differ between runs, or must not. docs/reference/oracle.md describes the words.
+// What the user says may differ between runs, or must not. docs/reference/explore.md describes the words.
 #pragma once
 
 #include <string>
