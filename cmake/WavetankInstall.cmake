@@ -80,7 +80,7 @@ endfunction()
 # include/wavetank, the C library and the package files.
 function(wt_install_public target component)
   set(map ${wavetank_SOURCE_DIR}/cmake/wavetank.map)
-  # A minor version may change the layout of public structs, so the soname carries it (docs/reference/releases.md).
+  # A minor version may change the layout of public structs, so the soname carries it (docs/reference/systems.md).
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME wavetank
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}

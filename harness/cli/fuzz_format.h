@@ -1,4 +1,4 @@
-// The lines that `wavetank fuzz --json` writes and `fuzz --merge` reads (docs/reference/releases.md).
+// The lines that `wavetank fuzz --json` writes and `fuzz --merge` reads (docs/reference/systems.md).
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-# Stored files must keep opening, and the sonames must hold (docs/reference/releases.md).
+# Stored files must keep opening, and the sonames must hold (docs/reference/systems.md).
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 function(add_compat name)

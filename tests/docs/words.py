@@ -38,6 +38,11 @@ def words_by_page():
     return {str(page.relative_to(ROOT)): words_of(page.read_text()) for page in pages}
 
 
+def handwritten(folder=""):
+    """Returns the words of each page in that folder that is not generated. The README is a page too."""
+    return [count for page, count in words_by_page().items() if count and page.startswith(folder)]
+
+
 class Words(unittest.TestCase):
     def test_the_guides_are_short_and_have_enough_samples(self):
         words = sum(map(words_of, guides()))
@@ -66,5 +71,7 @@ if __name__ == "__main__":
         counts = {page: count for page, count in words_by_page().items() if count}
         print(*(f"{count:6} {page}" for page, count in {**counts, "in all": sum(counts.values())}.items()), sep="\n")
         print(f"{sum(map(words_of, guides())):6} in the guides, for {sum(map(samples_of, guides()))} samples")
+        print(f"{sum(handwritten('docs/reference/')):6} in the reference")
+        print(f"{len(handwritten()):6} handwritten pages")
     else:
         unittest.main()

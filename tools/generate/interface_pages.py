@@ -75,7 +75,7 @@ def render_methods(root: pathlib.Path) -> str:
     java = _matches(r"^  public (?:synchronized )?(?!static|interface|WavetankCluster)(.*\)) {", root / JAVA)
     node = re.sub(r"(?s) */\*\*.*?\*/\n", "", _block(root / NODE, "export class Wavetank"))
     go = _matches(r"^func \(\w+ \*Tank\) ([A-Z].*?) {", *sorted(root.glob("packages/go/*.go")))
-    return _page("Methods", "These are the signatures of the methods that [Fixtures](fixtures.md#methods) explains. "
+    return _page("Methods", "These are the signatures of the methods that [Fixtures](control-api.md#methods) explains. "
                  "Those of C++ are in [cluster.h](../../include/wavetank/cluster.h).",
                  [_section("Python", "python", "\n".join(python)), _section("Java", "java", "\n".join(java)),
                   _section("Node", "ts", node), _section("Go", "go", "\n".join(go))])

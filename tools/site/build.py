@@ -96,7 +96,7 @@ def prepare(folder: pathlib.Path) -> None:
             copy.parent.mkdir(parents=True, exist_ok=True)
             copy.write_text(adapted(page, waiting), encoding="utf-8")
     config = (HERE / "mkdocs.yml").read_text(encoding="utf-8")
-    config = re.sub(r"(?m)^( *)- .*: reference/cpp-classes\.md\n",
+    config = re.sub(r"(?m)^( *)- .*: reference/systems\.md\n",
                     lambda line: line[0] + textwrap.indent(navigation, line[1]), config)
     if PLAYGROUND.exists():
         (pages / "playground.md").write_text(NOT_SEARCHED, encoding="utf-8")  # main() replaces its page.

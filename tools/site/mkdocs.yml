@@ -1,4 +1,4 @@
-# build.py copies this file next to the pages that it has prepared, and lists the C++ reference below cpp-classes.md.
+# build.py copies this file next to the pages that it has prepared, and lists the C++ reference below reference/systems.md.
 site_name: Wavetank
 use_directory_urls: false
 not_in_nav: |
@@ -92,22 +92,19 @@ nav:
       - What is missing or differs: simulated/differences.md
   - Reference:
       - Glossary: reference/glossary.md
-      - Supported systems: reference/systems.md
-      - WebAssembly: reference/wasm.md
-      - Which C++ class to use: reference/cpp-classes.md
+      - Supported systems and releases: reference/systems.md
       - Controlling a cluster:
-          - Fixtures: reference/fixtures.md
+          - Fixtures and the control API: reference/control-api.md
           - Configuration: reference/configuration.md
           - Fault rules: reference/rules.md
           - Outcomes and exit codes: reference/outcomes.md
           - wavetank test: reference/test-command.md
           - Steps and clients of a scenario: reference/scenario-steps.md
           - Campaigns and simulated clients: reference/campaigns.md
-          - Recordings and data files: reference/recording-files.md
+          - Dumps and data files: reference/dump-format.md
           - Deliveries: reference/deliveries.md
           - Incidents: reference/incidents.md
           - The diagnosis: reference/diagnosis.md
-          - The control API: reference/control-api.md
           - Control functions: reference/control-functions.md
       - Searches:
           - Explore: reference/explore.md
@@ -123,9 +120,7 @@ nav:
           - Kafka's configs: reference/kafka-configs.md
           - Pulsar's settings: reference/pulsar-settings.md
           - Rules across the protocols: reference/rules-across-protocols.md
-          - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
-      - Compatibility: reference/releases.md
       - Changelog: changelog.md
   - Development:
       - Architecture: development/architecture.md

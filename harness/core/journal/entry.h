@@ -32,7 +32,7 @@ struct ListenerAddress {
   friend bool operator==(const ListenerAddress&, const ListenerAddress&) = default;
 };
 
-// The format that this release writes. It reads all earlier ones (docs/reference/releases.md).
+// The format that this release writes. It reads all earlier ones (docs/reference/systems.md).
 //   1: the hash of an output covers everything that its connection has been sent so far.
 //   2: it covers that output alone, so that one response that differs does not hide whether later ones do.
 inline constexpr int kRecordingFormat = 2;

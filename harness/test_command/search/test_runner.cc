@@ -194,6 +194,7 @@ std::vector<search::Trial> TestRunner::draw_trials(const std::vector<search::Out
       return !survived.contains(one.name()) || !(is_marked || kMildFaults.has(one.kind));
     });
     RandomStream random(fold64(fold64(hash_text(target.part.faults.front().stem), run_.seed), rounds_));
+    // Only a test with any_faults() must survive every fault, so it gets more lists than an unchanged one.
     for (std::int64_t lists = is_marked ? 20 : 6; lists > 0 && !pool.empty(); lists -= settings_.shards) {
       search::Trial trial{.seed = run_.seed, .test = target.test->name};
       for (std::uint64_t length = 2 + random.below(is_marked ? 3 : 1); length > 0; --length) {

@@ -13,7 +13,7 @@ from confluent_kafka import KafkaException, TopicPartition
 ROLE, ADDRESS = sys.argv[1:]
 KAFKA = {"bootstrap.servers": ADDRESS, "log_level": 0, "reconnect.backoff.ms": 10, "reconnect.backoff.max.ms": 50,
          "retry.backoff.ms": 10, "retry.backoff.max.ms": 50, "topic.metadata.refresh.fast.interval.ms": 10}
-# Otherwise send_offsets_to_transaction can hang after a restart, as docs/reference/recording-files.md says.
+# Otherwise send_offsets_to_transaction can hang after a restart, as docs/reference/dump-format.md says.
 KAFKA["metadata.recovery.strategy"] = "none"
 
 
