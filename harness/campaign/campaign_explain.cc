@@ -1,13 +1,12 @@
 #include "harness/campaign/campaign_explain.h"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_split.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <set>
-#include <string_view>
 #include <system_error>
+#include <tuple>
 #include <typeindex>
 
 #include "harness/campaign/campaign_run.h"
@@ -32,59 +31,51 @@ constexpr std::size_t kMaxWholeTimeline_lines = 150;
 constexpr std::size_t kBeforeFault_lines = 12;
 constexpr std::size_t kAfterFault_lines = 30;
 constexpr std::size_t kTimelineEnd_lines = 30;
-// A line of a timeline begins with its time, aligned to the right.
-constexpr std::size_t kTimePrefix_bytes = 12;
 
-using Lines = std::vector<std::string>;
+using wt::harness::TimelineEvent;
+using Events = std::vector<TimelineEvent>;
 
-std::string line_of(const ProgramEvent& own, wt::TimeNs start_ns) {
-  wt::harness::TimelineEvent event;
-  event.kind = wt::harness::TimelineEvent::Kind::rule;
+TimelineEvent event_of(const ProgramEvent& own) {
+  TimelineEvent event;
+  event.kind = own.is_fault ? TimelineEvent::Kind::rule : TimelineEvent::Kind::call;
   event.time_ns = own.time.time_since_epoch().count();
-  event.who = own.who;
-  event.what = own.what;
-  return wt::harness::to_text(event, start_ns);
+  event.who = wt::harness::printable(own.who);
+  event.what = wt::harness::printable(own.what);
+  return event;
 }
 
-// Returns the first line that is not older than `line`.
-Lines::iterator place_of(const std::string& line, Lines::iterator from, Lines::iterator to) {
-  return std::find_if(from, to, [&line](const std::string& other) {
-    const bool has_time = other.find("…") > kTimePrefix_bytes;
-    return has_time && other.compare(0, kTimePrefix_bytes, line, 0, kTimePrefix_bytes) >= 0;
+// Returns the first event that is not older than `time`.
+Events::iterator place_of(TimePoint time, Events::iterator from, Events::iterator to) {
+  return std::find_if(from, to, [time_ns = time.time_since_epoch().count()](const TimelineEvent& event) {
+    return listed_at(event) >= time_ns;
   });
 }
 
-// A client repeats the same few requests until it gives up, so an outage shows each line only once.
-Lines::iterator fold_outage(const ProgramEvent& outage, wt::TimeNs start_ns, Lines::iterator begin,
-                            Lines& lines) {
-  ProgramEvent ending{outage.who, "the outage ends", *outage.end};
-  const auto end = place_of(line_of(ending, start_ns), begin, lines.end());
-  std::set<std::string> seen;
-  const auto kept_end = std::remove_if(begin, end, [&seen](const std::string& line) {
-    return !seen.insert(line.substr(std::min(line.size(), kTimePrefix_bytes))).second;
+// A client repeats the same few requests until it gives up, so an outage shows each event only once.
+Events::iterator fold_outage(const ProgramEvent& outage, Events::iterator begin, Events& events) {
+  const auto end = place_of(*outage.end, begin, events.end());
+  std::set<std::tuple<std::string, std::string, std::string, std::int32_t, bool, wt::TimeNs>> seen;
+  const auto kept_end = std::remove_if(begin, end, [&seen](const TimelineEvent& one) {
+    const wt::TimeNs until_ns = one.times > 1 ? one.last_ns : 0;
+    return !seen.emplace(one.who, one.what, one.result, one.broker, one.client_had_left, until_ns).second;
   });
+  ProgramEvent ending{.who = outage.who, .what = "the outage ends", .time = *outage.end, .is_fault = true};
   if (kept_end != end)
     absl::StrAppend(&ending.what, ", after ", wt::harness::counted(end - kept_end, "more line"),
                     " like these");
-  return lines.insert(lines.erase(kept_end, end), line_of(ending, start_ns)) + 1;
+  return events.insert(events.erase(kept_end, end), event_of(ending)) + 1;
 }
 
-void insert_events(const std::vector<ProgramEvent>& events, wt::TimeNs start_ns, Lines& lines) {
-  auto place = lines.begin();
-  for (const ProgramEvent& own : events) {
-    const std::string line = line_of(own, start_ns);
-    place = lines.insert(place_of(line, place, lines.end()), line) + 1;
-    if (own.end) place = fold_outage(own, start_ns, place, lines);
+void insert_own_events(const std::vector<ProgramEvent>& own_events, Events& events) {
+  auto place = events.begin();
+  for (const ProgramEvent& own : own_events) {
+    place = events.insert(place_of(own.time, place, events.end()), event_of(own)) + 1;
+    if (own.end) place = fold_outage(own, place, events);
   }
 }
 
-bool shows_fault(std::string_view line) {
-  line.remove_prefix(std::min(line.size(), kTimePrefix_bytes));
-  return line.starts_with("rule ") || line.starts_with(std::string(kOwnFaultActor) + " ");
-}
-
 // The campaign's own faults have a few lines each, but the rules of the program may act all the time.
-std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t most_faults) {
+std::string abridged_timeline(const Events& lines, std::size_t most_faults, wt::TimeNs start_ns) {
   std::vector<bool> kept(lines.size(), lines.size() <= kMaxWholeTimeline_lines);
   const auto keep = [&kept](std::size_t at, std::size_t before, std::size_t after) {
     for (std::size_t i = at - std::min(at, before); i < std::min(kept.size(), at + after + 1); ++i)
@@ -92,7 +83,7 @@ std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t
   };
   keep(lines.size(), kTimelineEnd_lines, 0);
   for (std::size_t i = 0; i < lines.size() && most_faults > 0; ++i) {
-    if (!shows_fault(lines[i])) continue;
+    if (lines[i].kind != TimelineEvent::Kind::rule) continue;
     keep(i, kBeforeFault_lines, kAfterFault_lines);
     --most_faults;
   }
@@ -101,7 +92,7 @@ std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (kept[i] && skipped > 0)
       absl::StrAppend(&text, "  … ", wt::harness::counted(skipped, "line"), " left out\n");
-    if (kept[i]) absl::StrAppend(&text, lines[i], "\n");
+    if (kept[i]) absl::StrAppend(&text, to_text(lines[i], start_ns), "\n");
     skipped = kept[i] ? 0 : skipped + 1;
   }
   return text;
@@ -111,16 +102,20 @@ std::string timeline_of_recording(const std::string& path, const std::vector<Pro
                                   std::size_t fault_count, const std::string& usual_recording) {
   constexpr std::size_t kMostRulesOfProgram = 4;
   const auto journal = wt::harness::JournalReader::open_file(path);
-  wt::harness::ReportOptions options{.form = wt::harness::ReportOptions::Form::text, .folds_routine = true};
+  wt::harness::ReportOptions options{.form = wt::harness::ReportOptions::Form::events};
   if (fault_count > 0) options.usual_run = [&usual_recording] { return usual_recording; };
-  const wt::StatusOr<wt::harness::RunReport> report =
+  wt::StatusOr<wt::harness::RunReport> report =
       journal.ok() ? wt::harness::report_run(path, options) : journal.status();
   if (!report.ok()) return "There is no timeline: " + std::string(wt::message_of(report.status())) + "\n";
-  std::vector<std::string> lines = absl::StrSplit(report->text, '\n', absl::SkipEmpty());
-  insert_events(events, journal->head().epoch_ns, lines);
-  std::string text = report->diagnosis + wt::harness::deliveries_text(report->deliveries) +
-                     "what happened, in seconds since the cluster began:\n" +
-                     abridged_timeline(lines, fault_count + kMostRulesOfProgram) + report->folded;
+  wt::harness::FoldedRequests folded;
+  std::erase_if(report->listed, [&folded](const TimelineEvent& event) { return folded.take(event); });
+  insert_own_events(events, report->listed);
+  std::string text =
+      report->diagnosis + wt::harness::deliveries_text(report->deliveries) +
+      "what happened, in seconds since the cluster began:\n" +
+      wt::harness::dropped_events_line(report->dropped) +
+      abridged_timeline(report->listed, fault_count + kMostRulesOfProgram, journal->head().epoch_ns) +
+      folded.line();
   if (!report->problem.empty()) absl::StrAppend(&text, "The timeline ends early: ", report->problem, "\n");
   return text;
 }

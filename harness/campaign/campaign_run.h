@@ -38,6 +38,7 @@ struct ProgramEvent {
   std::string what;
   TimePoint time;
   std::optional<TimePoint> end{};  // of an outage
+  bool is_fault = false;
 };
 inline constexpr std::string_view kOwnFaultActor = "fault";
 

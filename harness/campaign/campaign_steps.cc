@@ -135,6 +135,7 @@ void RunImpl::strike(const faults::Fault& fault) {
   played_.struck_ns = played_.struck_ns.value_or(time_ns);
   const std::string words = wt::harness::printable(fault.name());
   note_event(kOwnFaultActor, words);
+  events_.back().is_fault = true;
   fault_events_.push_back({time_ns, words, false, std::string(kOwnFaultActor)});
 }
 

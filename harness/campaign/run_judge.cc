@@ -63,7 +63,7 @@ scenario::Judgement RunJudge::read_and_judge(wt::DurationNs longest_timeout_ns) 
   scenario::Judgement judgement = scenario::judge(stage, history_, witness_, options);
   if (options.can_read) return judgement;
   judgement.check = "liveness.reader";
-  judgement.stuck = "the cluster demands SASL, and simulated clients do not log in";
+  judgement.stuck = judgement.obstacle = "the cluster demands SASL, and simulated clients do not log in";
   return judgement;
 }
 
@@ -113,8 +113,7 @@ void RunJudge::judge(wt::harness::search::Played& played, wt::DurationNs longest
   if (!judgement.stuck.empty() && wants_exactly_once_) fail(judgement.check, judgement.stuck);
   if (!judgement.stuck.empty() && !wants_exactly_once_)
     judgement.left_out.emplace_back(
-        Gap::unfinished, "The final logs were not checked in a run, because " +
-                             judgement.stuck.substr(0, judgement.stuck.find("virtual time") - 2) + ".");
+        Gap::unfinished, "The final logs were not checked in a run, because " + judgement.obstacle + ".");
   // The tally tells a run without records from a whole campaign without any.
   const bool has_failed_sends =
       std::erase_if(judgement.left_out, [](const auto& one) { return one.first == Gap::no_send; }) > 0;

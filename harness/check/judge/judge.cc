@@ -303,8 +303,9 @@ class Judge {
   bool stuck(const std::string& who, const std::string& what) {
     if (cluster_.kernel().finding()) return false;
     judgement_.check = "liveness." + who;
+    judgement_.obstacle = ending_.awaited().empty() ? what : what + ": " + ending_.awaited();
     judgement_.stuck =
-        what + ": " + (ending_.awaited().empty() ? "" : ending_.awaited() + "; ") + waiting_report(cluster_);
+        judgement_.obstacle + (ending_.awaited().empty() ? ": " : "; ") + waiting_report(cluster_);
     return false;
   }
 

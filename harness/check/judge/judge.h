@@ -18,8 +18,9 @@ namespace wt::harness::scenario {
 using clients::Gap;
 
 struct Judgement {
-  std::string check;  // what did not come to its end, such as "liveness.group"
-  std::string stuck;  // who still waits for whom; empty: all is done
+  std::string check;     // what did not come to its end, such as "liveness.group"
+  std::string obstacle;  // The start of `stuck`, without the state of the cluster.
+  std::string stuck;     // who still waits for whom; empty: all is done
   std::vector<clients::Anomaly> anomalies;
   std::optional<clients::Anomaly> of_storage;  // log_model.h
   std::vector<clients::Omission> left_out;     // Everything that was excused or not judged.

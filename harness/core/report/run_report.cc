@@ -196,7 +196,7 @@ std::int64_t opening_event(const std::vector<diagnosis::Trouble>& troubles,
   if (began_ns == 0 && !troubles.empty() && !troubles.front().partitions.empty()) {
     const std::string& partition = troubles.front().partitions.front();
     found = std::ranges::find_if(events, [&](const TimelineEvent* event) {
-      return is_important(*event) && event->what.find(partition + " ") != std::string::npos;
+      return is_important(*event) && event->topic + "-" + std::to_string(event->partition) == partition;
     });
   }
   if (found == events.end()) {
@@ -226,7 +226,7 @@ std::string run_as_json(const ObservedRun& run, const std::vector<const Timeline
     for (const std::int64_t value :
          {event->took_ns < 0 ? -1 : event->took_ns / kMicrosecond_ns, static_cast<std::int64_t>(event->kind),
           std::int64_t{event->broker}, texts.index(event->who), texts.index(event->what),
-          texts.index(event->result), flags}) {
+          texts.index(outcome_text(*event)), flags}) {
       rows.raw(",").number(value);
     }
     rows.raw("]");
@@ -277,13 +277,10 @@ std::string page_of(const ObservedRun& run, const std::string& name) {
   return page;
 }
 
-std::string text_of(const ObservedRun& run, FoldedRequests* folded) {
-  const std::uint64_t dropped = run.events().dropped();
-  std::string text = dropped == 0 ? "" : "  … " + std::to_string(dropped) + " earlier events\n";
-  for (const TimelineEvent* event : in_order(run.events(), listed_at)) {
-    if (folded == nullptr || !folded->take(*event))
-      text += to_text(*event, run.outline().head.epoch_ns) + "\n";
-  }
+std::string text_of(const ObservedRun& run) {
+  std::string text = dropped_events_line(run.events().dropped());
+  for (const TimelineEvent* event : in_order(run.events(), listed_at))
+    text += to_text(*event, run.outline().head.epoch_ns) + "\n";
   return text;
 }
 
@@ -293,10 +290,12 @@ RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal,
                      const ReportOptions& options) {
   const ObservedRun run(simulated, journal, options);
   RunReport out;
-  FoldedRequests folded;
-  out.text = options.form == Form::page ? page_of(run, options.name)
-                                        : text_of(run, options.folds_routine ? &folded : nullptr);
-  out.folded = folded.line();
+  if (options.form == Form::events) {
+    for (const TimelineEvent* event : in_order(run.events(), listed_at)) out.listed.push_back(*event);
+  } else {
+    out.text = options.form == Form::page ? page_of(run, options.name) : text_of(run);
+  }
+  out.dropped = run.events().dropped();
   out.events = run.events().all().size();
   out.problem = run.problem();
   out.diagnosis = diagnosis_text(run.troubles());
@@ -324,14 +323,8 @@ StatusOr<RunReport> report_run(const std::string& path, ReportOptions options) {
   return report_run(simulated, *journal, options);
 }
 
-StatusOr<RecordedEvents> events_of_recording(const JournalReader& journal) {
-  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
-  if (!options.ok()) return options.status();
-  SimulatedCluster simulated(*options);
-  const ObservedRun run(simulated, journal, {.form = Form::text, .name = ""});
-  RecordedEvents out{journal.head().epoch_ns, {}};
-  for (const TimelineEvent* event : in_order(run.events(), listed_at)) out.events.push_back(*event);
-  return out;
+std::string dropped_events_line(std::uint64_t dropped) {
+  return dropped == 0 ? "" : "  … " + std::to_string(dropped) + " earlier events\n";
 }
 
 std::string with_finding(std::string page, const std::string& json) {

@@ -13,24 +13,24 @@
 namespace wt::harness {
 
 struct ReportOptions {
-  enum class Form : std::uint8_t { page, text };
+  enum class Form : std::uint8_t { page, text, events };
   Form form = Form::page;
   std::string name{};  // of the run, for the page's title
   // The newest events are kept. With their requests and responses so many take about 200 MB.
   std::size_t most_events = 250'000;
-  bool folds_routine = false;  // The text leaves out what FoldedRequests takes.
   // Returns the bytes of a recording of the same program without faults, or nothing. The diagnosis leaves out
   // what holds there too. It is called only if there is a trouble.
   std::function<std::string()> usual_run{};
 };
 
 struct RunReport {
-  std::string text;          // the page or the timeline
-  std::uint64_t events = 0;  // in it
-  std::string problem;       // why it does not reach the end of the run, or empty
+  std::string text;                   // the page or the timeline
+  std::vector<TimelineEvent> listed;  // Form::events has these instead, in the order of a listing.
+  std::uint64_t events = 0;           // in it
+  std::uint64_t dropped = 0;          // So many earlier events are left out.
+  std::string problem;                // why it does not reach the end of the run, or empty
   // What else a reader must know: that another release made the recording, or that events are left out.
   std::vector<std::string> notices;
-  std::string folded;                   // the line that stands for the folded requests, or empty
   std::string diagnosis;                // the paragraph on the troubles at the end of the run, or empty
   std::vector<std::string> deliveries;  // the lines of the account at that time
 };
@@ -42,12 +42,8 @@ StatusOr<RunReport> report_run(const std::string& path, ReportOptions::Form form
 StatusOr<RunReport> report_run(const std::string& path, ReportOptions options);
 // The same on a given cluster, which must be new and made from the recording's options.
 RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal, const ReportOptions& options);
-// The same as events, in the order of a listing.
-struct RecordedEvents {
-  TimeNs epoch_ns = 0;
-  std::vector<TimelineEvent> events;
-};
-StatusOr<RecordedEvents> events_of_recording(const JournalReader& journal);
+// Returns the line that stands for the events that a report has dropped, or nothing.
+std::string dropped_events_line(std::uint64_t dropped);
 // Makes a page open at the finding of a search, which pages/finding.js describes.
 std::string with_finding(std::string page, const std::string& json);
 

@@ -38,6 +38,7 @@ std::string leader_text(std::int32_t leader) {
 struct Changes {
   std::vector<std::string> topics;
   std::vector<std::string> leaders;
+  std::vector<std::string> internal_leaders;
 
   void add(const controller::TopicState* before, const controller::TopicState* now) {
     if (now == nullptr) return topics.push_back(before->name + " is deleted");
@@ -49,8 +50,9 @@ struct Changes {
       const controller::PartitionState& was = *before->partition(number);
       const controller::PartitionState& is = *now->partition(number);
       if (was.leader == is.leader && was.leader_epoch == is.leader_epoch) continue;
-      leaders.push_back(now->name + "-" + std::to_string(number) + ": leader " + leader_text(was.leader) +
-                        " → " + leader_text(is.leader) + ", epoch " + std::to_string(is.leader_epoch));
+      (now->name.starts_with("__") ? internal_leaders : leaders)
+          .push_back(now->name + "-" + std::to_string(number) + ": leader " + leader_text(was.leader) +
+                     " → " + leader_text(is.leader) + ", epoch " + std::to_string(is.leader_epoch));
     }
   }
 };
@@ -68,8 +70,9 @@ std::string joined_sentences(const std::vector<std::string>& sentences) {
 }  // namespace
 
 TimelineEvent& add_log_event(EventList& events, const broker::Partition& log, const std::string& what) {
-  return events.add(Kind::topic, absl::StrCat("broker ", log.identity().broker),
-                    log.identity().name() + " " + what);
+  return events
+      .add(Kind::topic, absl::StrCat("broker ", log.identity().broker), log.identity().name() + " " + what)
+      .concerns(log.identity().topic, log.identity().index);
 }
 
 void ClusterEvents::add_process(ProcessId process, std::string_view what, bool failed) {
@@ -146,7 +149,9 @@ void ClusterEvents::on_append_fenced(const events::AppendFenced& fence) {
   const broker::PartitionIdentity& place = fence.leader.identity();
   const std::string what = absl::StrCat("is fenced by the storage, which takes no append to ", place.name(),
                                         " from leader epoch ", fence.leader_epoch);
-  events_.add(Kind::broker, absl::StrCat("broker ", place.broker), what).failed = true;
+  events_.add(Kind::broker, absl::StrCat("broker ", place.broker), what)
+      .concerns(place.topic, place.index)
+      .failed = true;
 }
 
 void ClusterEvents::on_fault_hit(const events::FaultHit& hit) {
@@ -190,7 +195,7 @@ void ClusterEvents::on_log_loss(const events::LogLoss& lost) {
       return;
     }
   }
-  TimelineEvent& event = events_.add(Kind::broker, who, what);
+  TimelineEvent& event = events_.add(Kind::broker, who, what).concerns(lost.loss.topic, lost.loss.partition);
   event.failed = true;
   last_loss_ = lost.number;
   last_loss_event_ = event.id;
@@ -209,10 +214,9 @@ void ClusterEvents::compare_metadata() {
   image_ = std::move(now);
   if (!changes.topics.empty() && !faults_only_)
     events_.add(Kind::topic, "controller", joined_sentences(changes.topics));
-  if (changes.leaders.empty()) return;
   // Only the first few are named, and those should be the user's partitions.
-  std::stable_partition(changes.leaders.begin(), changes.leaders.end(),
-                        [](const std::string& one) { return !one.starts_with("__"); });
+  std::ranges::move(changes.internal_leaders, std::back_inserter(changes.leaders));
+  if (changes.leaders.empty()) return;
   ++leader_changes_;
   events_.add(Kind::leader, "controller", joined_sentences(changes.leaders));
 }

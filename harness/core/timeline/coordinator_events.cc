@@ -54,7 +54,7 @@ void CoordinatorEvents::on_offset_expiry(const events::OffsetExpiry& expiry) {
     event = &events_.add(Kind::group, who,
                          absl::StrCat("loses its committed offset ", expiry.offset, " of ",
                                       std::string(expiry.topic), "-", expiry.partition));
-    event->rare = true;
+    event->concerns(expiry.topic, expiry.partition).rare = true;
     expiry_event_ = event->id;
     expired_offsets_ = 0;
   }
@@ -73,7 +73,7 @@ void CoordinatorEvents::on_dead_letters(const events::DeadLetters& letters) {
       failed
           ? absl::StrCat(letters.is_in_doubt() ? "may have dropped " : "drops ", which, ", meant for ", topic)
           : absl::StrCat("writes ", which, " to ", topic));
-  event.rare = true;
+  event.concerns(letters.source.topic, letters.source.index).rare = true;
   event.failed = failed;
   if (failed) event.result = kafka::error_name(letters.error);
 }
@@ -98,6 +98,7 @@ void CoordinatorEvents::on_stale_producer(const events::StaleProducer& stale) {
   TimelineEvent& event = events_.add(
       Kind::request, request.client_id.empty() ? "(no name)" : request.client_id,
       absl::StrCat(request.request.api->name, " of transaction ", std::string(stale.transactional_id)));
+  event.api = request.request.api->name;
   event.broker = request.broker.id();
   event.result = kafka::error_name(stale.error);
   event.failed = true;

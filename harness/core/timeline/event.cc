@@ -16,7 +16,7 @@ using Kind = TimelineEvent::Kind;
 constexpr std::size_t kMostImportant = 200;
 
 auto wording_of(const TimelineEvent& event) {
-  return std::tie(event.who, event.what, event.result);
+  return std::tie(event.who, event.what, event.result, event.client_had_left);
 }
 
 // A client or a rule may repeat itself without end, whereas each crash of a broker counts.
@@ -30,6 +30,12 @@ double in_ms(DurationNs duration_ns) {
 }
 
 }  // namespace
+
+TimelineEvent& TimelineEvent::concerns(std::string_view its_topic, std::int32_t its_partition) {
+  topic = its_topic;
+  partition = topic.empty() ? -1 : its_partition;
+  return *this;
+}
 
 std::string_view kind_name(Kind kind) {
   constexpr auto kNames =
@@ -48,6 +54,15 @@ TimeNs listed_at(const TimelineEvent& event) {
   return event.by_response ? event.time_ns + event.took_ns : event.time_ns;
 }
 
+std::string outcome_text(const TimelineEvent& event) {
+  const bool is_late = event.kind == Kind::request && !event.by_response && event.took_ns >= kSecond_ns;
+  if (!is_late && !event.client_had_left) return event.result;
+  std::string text = event.result.empty() ? "ok" : event.result;
+  if (is_late) text += " after " + seconds_text(event.took_ns) + " s";
+  if (event.client_had_left) text += is_late ? ", when the client had left" : ", but the client had left";
+  return text;
+}
+
 std::string to_sentence(const TimelineEvent& event, TimeNs start_ns) {
   constexpr std::size_t kWhoColumns = 16;
   std::string line = event.who;
@@ -55,7 +70,7 @@ std::string to_sentence(const TimelineEvent& event, TimeNs start_ns) {
   line += " " + event.what;
   const bool is_request = event.kind == Kind::request;
   if (is_request) line += " at broker " + std::to_string(event.broker);
-  if (!event.result.empty()) line += ": " + event.result;
+  if (const std::string outcome = outcome_text(event); !outcome.empty()) line += ": " + outcome;
   if (is_request && event.result.empty() && event.took_ns < 0) line += ": no response yet";
   if (event.times > 1)
     line += ", " + std::to_string(event.times) + " times until " + seconds_text(event.last_ns - start_ns);
@@ -71,14 +86,15 @@ std::string to_text(const TimelineEvent& event, TimeNs start_ns) {
 
 bool FoldedRequests::take(const TimelineEvent& event) {
   if (!event.finds_way || !event.routine || event.failed) return false;
-  counts_[event.what.substr(0, event.what.find(' '))] += event.times;
+  counts_[event.api] += event.times;
   return true;
 }
 
 std::string FoldedRequests::line() const {
   std::string line;
   for (const auto& [api, count] : counts_)
-    line += (line.empty() ? "  … routine requests are left out: " : ", ") + std::to_string(count) + " " + api;
+    line += (line.empty() ? "  … routine requests are left out: " : ", ") + std::to_string(count) + " " +
+            std::string(api);
   return line.empty() ? line : line + "\n";
 }
 
@@ -115,7 +131,7 @@ void EventList::drop_oldest() {
 
 std::vector<const TimelineEvent*> EventList::important_before(std::uint64_t id, std::size_t most) const {
   std::vector<const TimelineEvent*> found;
-  std::set<std::tuple<std::string_view, std::string_view, std::string_view>> seen;
+  std::set<std::tuple<std::string_view, std::string_view, std::string_view, bool>> seen;
   for (const std::deque<TimelineEvent>* const list : {&kept_, &events_}) {
     for (const TimelineEvent& event : *list) {
       if (event.id >= id) break;
@@ -155,7 +171,7 @@ cluster::json::array describe_events(const EventList& events, TimeNs start_ns, s
     item["kind"] = cluster::json::string_view(kind.data(), kind.size());
     item["who"] = event.who;
     item["what"] = event.what;
-    if (!event.result.empty()) item["result"] = event.result;
+    if (const std::string outcome = outcome_text(event); !outcome.empty()) item["result"] = outcome;
     if (event.broker >= 0) item["broker"] = event.broker;
     if (event.failed) item["failed"] = true;
     if (is_important(event)) item["important"] = true;

@@ -35,19 +35,25 @@ struct TimelineEvent {
   TimeNs time_ns = 0;
   DurationNs took_ns = -1;   // from a request to its response, or -1 if there is none
   std::int32_t broker = -1;  // the one that was asked, or that the event is about
-  // These three never contain control characters.
+  std::string_view api;      // the Kafka API or Pulsar command of a request, from the tables of the protocols
+  std::string topic;         // Of several, it is the first that a request names.
+  std::int32_t partition = -1;
+  // These three are for people, and never contain control characters.
   std::string who;     // a client's name, "broker 3", "rule 1"
   std::string what;    // "Produce orders-0, 2 records"
   std::string result;  // "offsets 0 to 1"
   bool failed = false;
-  bool routine = false;      // It changed nothing, like an empty Fetch.
-  bool finds_way = false;    // The request only tells its client where to send others.
-  bool rare = false;         // It is important, although it is no failure and its kind is frequent.
-  bool by_response = false;  // It is listed at its response, because nobody cares when a long poll began.
-  std::uint64_t times = 1;   // Equal events are counted in one, which then lasts until `last_ns`.
+  bool routine = false;          // It changed nothing, like an empty Fetch.
+  bool finds_way = false;        // The request only tells its client where to send others.
+  bool rare = false;             // It is important, although it is no failure and its kind is frequent.
+  bool by_response = false;      // It is listed at its response, because nobody cares when a long poll began.
+  bool client_had_left = false;  // The broker had its response only then, so the client never got it.
+  std::uint64_t times = 1;       // Equal events are counted in one, which then lasts until `last_ns`.
   TimeNs last_ns = 0;
   std::string request;  // Both are JSON, and only kept with TimelineOptions::in_full.
   std::string response;
+
+  TimelineEvent& concerns(std::string_view its_topic, std::int32_t its_partition);
 };
 
 std::string_view kind_name(TimelineEvent::Kind kind);
@@ -55,6 +61,8 @@ std::string_view kind_name(TimelineEvent::Kind kind);
 bool is_important(const TimelineEvent& event);
 // The time that decides the event's place in a listing.
 TimeNs listed_at(const TimelineEvent& event);
+// The result, with what its line's time does not show: "offset 0 after 4.000 s, when the client had left"
+std::string outcome_text(const TimelineEvent& event);
 // "rdkafka          Produce orders-0, 1 record at broker 3: offset 0"
 std::string to_sentence(const TimelineEvent& event, TimeNs start_ns);
 // The same behind the seconds since `start_ns`.
@@ -69,7 +77,7 @@ class FoldedRequests {
   std::string line() const;
 
  private:
-  std::map<std::string, std::uint64_t> counts_;  // by API
+  std::map<std::string_view, std::uint64_t> counts_;  // by API
 };
 
 // The newest events. Their ids have no gaps.

@@ -39,9 +39,14 @@ std::string details_of(const AnyMessage& message) {
   return message ? shortened(kafka::trace_text(message.table(), message.object(), 0), kMost_bytes) : "";
 }
 
-std::string command_name(std::int32_t type) {
+// It is empty for an unknown command.
+std::string_view api_of(std::int32_t type) {
   const pulsar::CommandInfo* const command = pulsar::find_command(type);
-  return command == nullptr ? "command " + std::to_string(type) : command->name;
+  return command == nullptr ? std::string_view() : command->name;
+}
+
+std::string command_name(std::int32_t type) {
+  return api_of(type).empty() ? "command " + std::to_string(type) : std::string(api_of(type));
 }
 
 bool is_routine(CommandType type) {
@@ -106,12 +111,16 @@ void PulsarEvents::on_pulsar_arrival(const events::PulsarArrival& event) {
     Client& client = clients_[client_key(subject.connection, command)];
     client.name = subject.name;
     client.place = place;
+    client.topic = subject.topic;
+    client.partition = subject.partition;
   }
   const AnyMessage message = decoded(event.frame);
   TimelineEvent line;
   line.time_ns = cluster_.kernel().now();
   line.broker = subject.broker;
   line.who = subject.name.empty() ? kNoName : printable(subject.name);
+  line.api = api_of(event.frame.type);
+  line.concerns(subject.topic, subject.partition);
   line.what = command_name(event.frame.type);
   const char* separator = " ";
   for (const std::string& part : {place, content_of(message), transaction_of(command)}) {
@@ -133,16 +142,17 @@ void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
   const auto type = static_cast<CommandType>(site.api_key);
   const bool is_ping = type == CommandType::ping || type == CommandType::pong;
   if (!is_ping && (in_full_ || !is_routine(type))) return;
-  const std::string name = command_name(site.api_key);
-  const std::string place = place_of(site.topic, site.partition, site.group);
-  const std::string what = printable(place.empty() ? name : name + " " + place);
+  const auto is_struck = [&site](const TimelineEvent& one) {
+    return one.api == api_of(site.api_key) && one.topic == site.topic &&
+           (one.topic.empty() || one.partition == site.partition);
+  };
   bool is_listed = false;
   for (auto one = waiting_.lower_bound({site.connection, {}});
        one != waiting_.end() && one->first.first == site.connection &&
        std::holds_alternative<std::uint64_t>(one->first.second);
        ++one) {
     TimelineEvent& waiting = one->second;
-    if (waiting.what != what) continue;
+    if (!is_struck(waiting)) continue;
     is_listed = true;
     if (waiting.id != 0) continue;
     waiting.routine = false;
@@ -151,8 +161,13 @@ void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
     return;
   }
   if (is_listed) return;
+  const std::string name = command_name(site.api_key);
+  const std::string place = place_of(site.topic, site.partition, site.group);
   TimelineEvent& line =
-      events_.add(TimelineEvent::Kind::request, site.client_id.empty() ? kNoName : site.client_id, what);
+      events_.add(TimelineEvent::Kind::request, site.client_id.empty() ? kNoName : site.client_id,
+                  place.empty() ? name : name + " " + place);
+  line.api = api_of(site.api_key);
+  line.concerns(site.topic, site.partition);
   line.broker = site.broker;
   line.took_ns = 0;
 }
@@ -208,6 +223,8 @@ void PulsarEvents::add_notice(std::int32_t broker, std::uint64_t connection, con
   TimelineEvent& event =
       events_.add(TimelineEvent::Kind::request, client.name.empty() ? kNoName : client.name,
                   "gets " + command_name(notice.type) + " " + client.place);
+  event.api = api_of(notice.type);
+  event.concerns(client.topic, client.partition);
   event.broker = broker;
   event.took_ns = 0;
   if (in_full_) event.response = details_of(message);

@@ -36,6 +36,8 @@ class PulsarEvents final : public Observer {
   struct Client {
     std::string name;
     std::string place;  // "orders-0, subscription billing"
+    std::string topic;
+    std::int32_t partition = -1;
     // Consecutive deliveries to a consumer share one event.
     std::uint64_t delivery_event = 0;
     std::uint64_t first_entry = 0;

@@ -48,6 +48,8 @@ void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   event.kind = TimelineEvent::Kind::request;
   event.time_ns = seen.time_ns;
   event.broker = seen.broker;
+  event.api = arrival.request.request.api->name;
+  event.concerns(seen.topic, seen.partition);
   event.finds_way = waiting.request.finds_way;
   event.who = seen.client_id.empty() ? "(no name)" : printable(seen.client_id);
   if (const int instance = instances_.of_request(seen, body); instance > 1)
@@ -61,20 +63,36 @@ void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   waiting_.insert_or_assign({seen.connection, seen.correlation_id}, std::move(waiting));
 }
 
+// No response leaves over a connection that its client has reset, but the request has had its effect.
+void RequestEvents::on_kafka_result(const events::KafkaResult& result) {
+  if (!result.request.connection.client_left) return;
+  const kafka::SeenRequest seen = kafka::seen_header(result.request);
+  const auto found = waiting_.find({seen.connection, seen.correlation_id});
+  if (found != waiting_.end() && !found->second.request.routine)
+    take_response(result.request, result.reply.body);
+}
+
 void RequestEvents::on_kafka_response(const events::KafkaResponse& sent) {
-  const kafka::SeenRequest seen = kafka::seen_header(sent.request);
-  const schema::AnyMessage& body = sent.reply.body;
+  take_response(sent.request, sent.reply.body);
+}
+
+void RequestEvents::take_response(const kafka::RequestContext& request, const schema::AnyMessage& body) {
+  const kafka::SeenRequest seen = kafka::seen_header(request);
   auto found = waiting_.extract({seen.connection, seen.correlation_id});
   if (found.empty()) return;
   instances_.on_answer(seen, body);
   const ResponsePhrase response =
-      describe_response(body, found.mapped().request, positions_[seen.connection], names_of(sent.request));
+      describe_response(body, found.mapped().request, positions_[seen.connection], names_of(request));
   TimelineEvent& event = found.mapped().event;
   event.took_ns = seen.time_ns - event.time_ns;
   if (!response.request.empty()) event.what = printable(response.request);
+  if (response.place) event.concerns(response.place->first, response.place->second);
   event.result = printable(response.text);
   event.failed = response.failed;
   event.routine = response.routine && !found.mapped().is_struck;
+  // Every consumer that closes has a Fetch under way, so the end of a routine request is no failure.
+  event.client_had_left = request.connection.client_left && !event.routine;
+  if (event.client_had_left && !found.mapped().request.routine) event.failed = true;
   if (!seen.denials.empty()) {
     event.result += " (" + printable(seen.denials) + ")";
     event.failed = true;

@@ -23,6 +23,7 @@ class RequestEvents final : public Observer {
 
   bool needs_every_request() const override { return true; }
   void on_kafka_arrival(const events::KafkaArrival& arrival) override;
+  void on_kafka_result(const events::KafkaResult& result) override;
   void on_kafka_response(const events::KafkaResponse& sent) override;
   // A request that a rule strikes is never routine.
   void on_fault_hit(const events::FaultHit& event) override;
@@ -39,6 +40,7 @@ class RequestEvents final : public Observer {
   };
   using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
 
+  void take_response(const kafka::RequestContext& request, const schema::AnyMessage& body);
   void give_up(Waiting waiting);
   void complete(TimelineEvent event);
   void count_routine(TimelineEvent event);

@@ -77,24 +77,27 @@ class PartitionNews {
   void add(const messaging::Place& place, ErrorCode code, const std::string& text) {
     const bool failed = code != ErrorCode::kNone;
     // Errors come first, because only the first few partitions are named.
-    items_.emplace(failed ? items_.begin() + errors_++ : items_.end(), place_text(place),
+    items_.emplace(failed ? items_.begin() + errors_++ : items_.end(), place,
                    failed ? std::string(error_name(code)) : text);
   }
   bool empty() const noexcept { return items_.empty(); }
   // "orders-1 and 2 more"
-  std::string partitions() const { return items_.front().first + and_more(items_.size(), 1); }
+  std::string partitions() const { return place_text(items_.front().first) + and_more(items_.size(), 1); }
   ResponsePhrase phrase() const {
     constexpr std::size_t kMostNamed = 3;
-    if (items_.size() == 1) return {items_.front().second, errors_ > 0};
+    if (items_.empty()) return {};
+    ResponsePhrase out{.text = items_.front().second, .failed = errors_ > 0, .place = items_.front().first};
+    if (items_.size() == 1) return out;
     const std::size_t named = std::min(kMostNamed, items_.size());
     std::string text;
     for (std::size_t i = 0; i < named; ++i)
-      text += (i == 0 ? "" : "; ") + items_[i].second + " in " + items_[i].first;
-    return {text + and_more(items_.size(), named), errors_ > 0};
+      text += (i == 0 ? "" : "; ") + items_[i].second + " in " + place_text(items_[i].first);
+    out.text = text + and_more(items_.size(), named);
+    return out;
   }
 
  private:
-  std::vector<std::pair<std::string, std::string>> items_;
+  std::vector<std::pair<messaging::Place, std::string>> items_;
   std::ptrdiff_t errors_ = 0;
 };
 

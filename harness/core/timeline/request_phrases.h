@@ -1,6 +1,7 @@
 // Kafka requests and their responses in a few words: "Produce orders-0, 2 records" and "offsets 0 to 1".
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "harness/core/messaging/kafka_requests.h"
@@ -24,6 +25,7 @@ struct ResponsePhrase {
   bool failed = false;    // The text names an error, and not one that is a step of the protocol.
   bool routine = false;   // It belongs to a routine request and has no news.
   std::string request{};  // It replaces the text of a fetch, and names the partitions that had news.
+  std::optional<messaging::Place> place{};  // It is the first partition with an error, or else with news.
 };
 ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request,
                                  const messaging::FetchPositions& positions,

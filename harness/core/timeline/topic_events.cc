@@ -11,6 +11,13 @@
 #include "sim/pulsar/transactions/transaction.h"
 
 namespace wt::harness::timeline {
+namespace {
+
+TimelineEvent& in_partition(TimelineEvent& event, const broker::Partition& leader) {
+  return event.concerns(leader.identity().topic, leader.identity().index);
+}
+
+}  // namespace
 
 void TopicEvents::on_format_conflict(const events::FormatConflict& conflict) {
   using Conflict = events::FormatConflict::Kind;
@@ -28,20 +35,20 @@ void TopicEvents::on_pulsar_fence(const events::PulsarFence& fence) {
   bool& is_fenced = diagnosis::remembered(is_fenced_, partition + " " + std::string(fence.producer));
   if (std::exchange(is_fenced, true) && fence.successor.empty()) return;
   const std::string what = "is fenced on " + partition + " by " + diagnosis::successor_text(fence.successor);
-  events_.add(TimelineEvent::Kind::topic, fence.producer, what).failed = true;
+  in_partition(events_.add(TimelineEvent::Kind::topic, fence.producer, what), fence.leader).failed = true;
 }
 
 void TopicEvents::on_deduplicated_publish(const events::DeduplicatedPublish& publish) {
   const std::string what = absl::StrCat("sends sequence id ", publish.sequence_id, " to ",
                                         publish.leader.identity().name(), ", which drops it as a duplicate");
-  events_.add(TimelineEvent::Kind::topic, publish.producer, what).rare = true;
+  in_partition(events_.add(TimelineEvent::Kind::topic, publish.producer, what), publish.leader).rare = true;
 }
 
 void TopicEvents::on_unsubscription(const events::Unsubscription& removal) {
   const std::string what = absl::StrCat("is deleted from ", removal.leader.identity().name(),
                                         " by an unsubscribe, with a backlog of ", removal.backlog);
-  events_.add(TimelineEvent::Kind::group, "subscription " + std::string(removal.subscription), what).rare =
-      true;
+  const std::string who = "subscription " + std::string(removal.subscription);
+  in_partition(events_.add(TimelineEvent::Kind::group, who, what), removal.leader).rare = true;
 }
 
 void TopicEvents::on_cursor_move(const events::CursorMove& move) {
@@ -50,7 +57,8 @@ void TopicEvents::on_cursor_move(const events::CursorMove& move) {
   const std::string what =
       absl::StrCat("expires in ", move.leader.identity().name(),
                    " for lack of a consumer, with a backlog of ", move.subscription.backlog());
-  events_.add(TimelineEvent::Kind::group, "subscription " + name, what).rare = true;
+  in_partition(events_.add(TimelineEvent::Kind::group, "subscription " + name, what), move.leader).rare =
+      true;
 }
 
 void TopicEvents::on_pulsar_compaction(const events::PulsarCompaction& compaction) {

@@ -79,13 +79,14 @@ TestEvents TestEvents::of(const SuiteTest& test, const AloneRun& run) {
   const Span span = span_of(test, run.pauses);
   for (const std::string& path : recordings_in(run.files, span)) {
     const StatusOr<JournalReader> journal = JournalReader::open_file(path);
-    const StatusOr<RecordedEvents> recorded = journal.ok() ? events_of_recording(*journal) : journal.status();
+    const StatusOr<RunReport> recorded =
+        journal.ok() ? report_run(path, ReportOptions::Form::events) : journal.status();
     if (!recorded.ok()) continue;
     out.recording = path;
-    for (const TimelineEvent& event : recorded->events) {
+    for (const TimelineEvent& event : recorded->listed) {
       const bool is_outside = event.time_ns < span.begin_ns - kMillisecond_ns || event.time_ns >= span.end_ns;
       if (is_outside && journal->head().clock == ClockMode::flow) continue;
-      std::string text = to_text(event, recorded->epoch_ns);
+      std::string text = to_text(event, journal->head().epoch_ns);
       absl::RemoveExtraAsciiWhitespace(&text);
       out.lines.push_back({std::move(text), key_of(event), event.routine});
     }

@@ -27,6 +27,25 @@ TEST_CASE("a routine Kafka request that a rule has struck is listed before the h
   }
 }
 
+TEST_CASE("a late response has its delay, and says whether its client had left") {
+  const bool leaves = GENERATE(false, true);
+  Rig rig({.requests = true});
+  rig.run("add_client", R"("name":"old","kafka_producer":{"idempotent":false})");
+  rig.run("add_rule", R"("point":"kafka.produce.appended","action":"delay","delay_ms":4000,"once":true)");
+  rig.send();
+  if (leaves) rig.run("remove_client", R"("client":"old")");
+  rig.pass(5);
+  CHECK_THAT(rig.timeline.failure_text(),
+             Contains(leaves ? ": offset 0 after 4.000 s, when the client had left\n"
+                             : ": offset 0 after 4.000 s\n"));
+  const auto& events = rig.timeline.events().all();
+  const auto produce = std::ranges::find(events, "Produce", &TimelineEvent::api);
+  REQUIRE(produce != events.end());
+  CHECK(produce->topic == "orders");
+  CHECK(produce->partition == 0);
+  CHECK(produce->failed == leaves);
+}
+
 TEST_CASE("a failure's text folds the requests that only find the way, unless they are struck or fail") {
   Rig rig({.requests = true});
   rig.run("add_client", R"("name":"a","kafka_admin":{})");
