@@ -126,8 +126,7 @@ class CampaignCall {
     detail::check_faults(chosen, player_.options_of(script, false));
     const auto is_unknown = [this](const Fault& given) {
       const faults::Fault fault = typed(given);
-      const bool is_deploy = fault.stem.ends_with(" " + faults::Moment::under_load("").what);
-      return (has_request_name(fault) || is_deploy) && !shared_->named_faults.contains(fault.stem);
+      return needs_catalogue(fault) && !shared_->named_faults.contains(fault.stem);
     };
     if (std::ranges::any_of(chosen, is_unknown)) {
       search::Played baseline_run = play_baseline_run();
@@ -309,7 +308,7 @@ class CampaignCall {
     ++result_.runs;
     const bool fails = wt::harness::oracle::is_failure(outcome.verdict.kind);
     if (fails) add_finding({.example = outcome, .confirmed = true, .trial = script.trial}, {}, 0);
-    outcome.fault = script.trial.name();
+    search::name_after(script.trial, outcome);
     if (wt::harness::oracle::is_doubt(outcome.verdict.kind)) fail_unless_passed({.outcomes = {outcome}});
     take_details(outcome, 0);
     if (outcome.verdict.kind == search::VerdictKind::not_judged && outcome.verdict.known_defect.empty())
@@ -441,11 +440,12 @@ std::string to_string(const Failure& failure) {
 }
 
 std::string failure_text(const Failure& failure) {
-  std::string text = failure.times == 0
-                         ? failure.check + "\n"
-                         : absl::StrCat(failure.check, " in ", failure.times, " of them, first in run ",
-                                        failure.run, " (", failure.faults, ")\n");
-  if (!failure.what.empty()) absl::StrAppend(&text, "  ", failure.what, "\n");
+  std::string text = wt::harness::printable(failure.check);
+  if (failure.times > 0)
+    absl::StrAppend(&text, " in ", failure.times, " of them, first in run ", failure.run, " (",
+                    wt::harness::printable(failure.faults), ")");
+  text += "\n";
+  if (!failure.what.empty()) absl::StrAppend(&text, "  ", wt::harness::printable_lines(failure.what), "\n");
   text += failure.evidence.empty() ? failure.timeline : failure.evidence;
   if (!failure.repeat.empty()) absl::StrAppend(&text, "To repeat it: ", failure.repeat, "\n");
   if (!failure.recording.empty()) text += wt::harness::recording_commands(failure.recording);

@@ -104,7 +104,8 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
   return candidates.take();
 }
 
-bool has_request_name(const faults::Fault& fault) {
+bool needs_catalogue(const faults::Fault& fault) {
+  if (fault.stem.ends_with(" " + faults::Moment::under_load("").what)) return true;
   const auto has_kind = [&fault](const faults::KindRow& row) {
     if (row.subject > faults::Subject::replicas || !fault.stem.starts_with(std::string(row.name) + " "))
       return false;

@@ -17,8 +17,9 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
                                     std::uint64_t passes,
                                     const std::function<search::Played(const Fault&)>& probe);
 
-// Whether it is named like a fault at a request of a process, such as "kill before Produce invoices".
-bool has_request_name(const faults::Fault& fault);
+// Reads the name that a user has given a fault, and returns whether only a run without faults can resolve it.
+// That holds for a deploy, and for a fault at a request of a process, such as "kill before Produce invoices".
+bool needs_catalogue(const faults::Fault& fault);
 
 }  // namespace sim
 }  // namespace v1

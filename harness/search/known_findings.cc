@@ -1,7 +1,6 @@
 #include "harness/search/known_findings.h"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_split.h>
 
 #include <algorithm>
 #include <utility>
@@ -11,34 +10,22 @@
 namespace wt::harness::search {
 namespace {
 
-// A stored result has only the names of its faults. Each begins with its kind, or with a service and its
-// kind.
-Kind kind_in_name(const std::string& name) {
-  Kind found = Kind::own;
-  std::size_t longest = 0;
-  for (std::size_t index = 0; index < faults::kKinds.size(); ++index) {
-    const std::string words = std::string(faults::kKinds.at(index).name) + " ";
-    if (words.size() <= longest || (!name.starts_with(words) && name.find(": " + words) == std::string::npos))
-      continue;
-    longest = words.size();
-    found = static_cast<Kind>(index);
-  }
-  return found;
+Kind last_kind(const Outcome& outcome) {
+  return outcome.faults.empty() ? Kind::own : outcome.faults.back().kind;
 }
 
 // Such a fault does its harm wherever the service happens to be a little later, which any edit can move.
-bool depends_on_timing(const std::string& name) {
+bool depends_on_timing(const Outcome& outcome) {
   constexpr faults::KindSet kLater = {Kind::kill_during, Kind::sigterm, Kind::second_instance,
                                       Kind::slow_thread};
-  return kLater.has(kind_in_name(name)) || name.find(" + ") != std::string::npos;
+  return outcome.faults.size() > 1 || kLater.has(last_kind(outcome));
 }
 
 // The results of 0.6.0 and before do not tell a handover from a restart or a redelivery.
 bool have_same_circumstance(const Outcome& failure, const Outcome& earlier) {
-  const std::vector<std::string> names = absl::StrSplit(earlier.fault, " + ");
   return failure.circumstance == earlier.circumstance ||
          (failure.circumstance == Circumstance::handover && earlier.signature.extent == 0 &&
-          faults::kHandovers.has(kind_in_name(names.back())));
+          faults::kHandovers.has(last_kind(earlier)));
 }
 
 // The results of 0.5.0 and before do not list the harms of a run.
@@ -66,7 +53,7 @@ KnownFindings::KnownFindings(Summary earlier) : earlier_(std::move(earlier)) {
   for (const Outcome& outcome : earlier_.outcomes) {
     const VerdictKind kind = outcome.verdict.kind;
     if (oracle::is_failure(kind) && kind != VerdictKind::internal_error) failures_.push_back(outcome);
-    if (!oracle::is_failure(kind)) survived_.insert({outcome.fault, stem_of_name(outcome.fault)});
+    if (!oracle::is_failure(kind)) survived_.insert({outcome.fault, stem_of(outcome)});
   }
   // A shrunk example is no run of the plan.
   for (const Finding& finding : earlier_.findings) {
@@ -97,10 +84,9 @@ bool KnownFindings::fails_at_new_place_as(const Outcome& failure, const Outcome&
       !agree(failure.signature.with_other_result, old.with_other_result))
     return false;
   // The same step has misled the service.
-  if (!old.with_other_result.empty() || depends_on_timing(failure.fault)) return true;
-  if (survived_.contains(stem_of_name(failure.fault))) return false;
-  return failure.circumstance != Circumstance::undisturbed ||
-         kind_in_name(failure.fault) == kind_in_name(earlier.fault);
+  if (!old.with_other_result.empty() || depends_on_timing(failure)) return true;
+  if (survived_.contains(stem_of(failure))) return false;
+  return failure.circumstance != Circumstance::undisturbed || last_kind(failure) == last_kind(earlier);
 }
 
 // An edit can move the harm between the faults of a finding, so the worst of those is the measure. Each fault
@@ -116,19 +102,17 @@ bool KnownFindings::is_no_worse(const Outcome& failure) const {
     extent = std::max(extent, earlier.signature.extent);
     recovers = recovers && earlier.signature.recovers;
   }
-  const std::int64_t faults = failure.is_required ? 1 : 1 + std::ranges::count(failure.fault, '+');
+  const std::int64_t faults = failure.is_required ? 1 : std::max<std::int64_t>(std::ssize(failure.faults), 1);
   return failure.signature.extent <= faults * extent && (failure.signature.recovers || !recovers);
 }
 
 bool KnownFindings::has(const Outcome& failure) const {
   if (!is_no_worse(failure)) return false;
-  const std::size_t prefix = failure.fault.starts_with(kFlowingPrefix) ? kFlowingPrefix.size() : 0;
-  std::vector<std::string> names = absl::StrSplit(failure.fault.substr(prefix), " + ");
-  names.push_back(failure.fault);
+  std::vector<NamedFault> names = failure.faults;
+  names.push_back({.name = failure.fault, .stem = stem_of(failure)});
   return std::ranges::any_of(failures_, [&](const Outcome& earlier) {
-    const auto is_same_fault = [&](const std::string& name) {
-      const std::string stem = stem_of_name(name);
-      return name == earlier.fault || (stem == stem_of_name(earlier.fault) && !survived_.contains(stem));
+    const auto is_same_fault = [&](const NamedFault& one) {
+      return one.name == earlier.fault || (one.stem == stem_of(earlier) && !survived_.contains(one.stem));
     };
     return has_no_other_harm(failure, earlier) &&
            (std::ranges::any_of(names, is_same_fault) || fails_at_new_place_as(failure, earlier));

@@ -127,7 +127,7 @@ class SearchLoop {
       }
       const Job& job = entry->second.first;
       Outcome outcome = *std::move(entry->second.second);
-      outcome.fault = job.trial.name();
+      name_after(job.trial, outcome);
       outcome.seed = job.trial.seed;
       outcome.verdict.test = job.trial.test;
       outcome.is_required = job.number < plan_.required();

@@ -1,8 +1,11 @@
 #include "harness/search/outcome.h"
 
+#include <absl/strings/str_split.h>
+
 #include <algorithm>
 #include <array>
 
+#include "harness/search/catalogue.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness::search {
@@ -19,7 +22,63 @@ Enum value_named(const std::array<std::string_view, Size>& names, const std::str
   return static_cast<Enum>(static_cast<std::size_t>(std::ranges::find(names, name) - names.begin()) % Size);
 }
 
+// Each name begins with its kind, or with a service and its kind.
+Kind kind_in_name(const std::string& name) {
+  Kind found = Kind::own;
+  std::size_t longest = 0;
+  for (const faults::KindRow& row : faults::kKinds) {
+    const std::string words = std::string(row.name) + " ";
+    if (words.size() <= longest || (!name.starts_with(words) && name.find(": " + words) == std::string::npos))
+      continue;
+    longest = words.size();
+    found = row.kind;
+  }
+  return found;
+}
+
+// The results of 0.9.0 and before have only the name of each trial.
+void derive_faults(Outcome& outcome) {
+  outcome.has_flowing_input = outcome.fault.starts_with(kFlowingPrefix);
+  const std::string list = outcome.fault.substr(outcome.has_flowing_input ? kFlowingPrefix.size() : 0);
+  for (const std::string& name : std::vector<std::string>(absl::StrSplit(list, " + ", absl::SkipEmpty())))
+    outcome.faults.push_back({kind_in_name(name), name, stem_of_name(name)});
+}
+
+void read_faults(const json::value& value, Outcome& outcome) {
+  if (!member(value, "injected").is_array()) return derive_faults(outcome);
+  outcome.has_flowing_input = flag_at(value, "flowing_input");
+  for (const json::value& one : items(member(value, "injected"))) {
+    const std::string kind = text_at(one, "kind");
+    const auto row = std::ranges::find(faults::kKinds, kind, &faults::KindRow::name);
+    outcome.faults.push_back(
+        {row == faults::kKinds.end() ? Kind::own : row->kind, text_at(one, "name"), text_at(one, "stem")});
+  }
+}
+
+json::array written_faults(const Outcome& outcome) {
+  json::array all;
+  for (const NamedFault& fault : outcome.faults)
+    all.emplace_back(json::object{{"kind", std::string(faults::row_of(fault.kind).name)},
+                                  {"name", as_utf8(fault.name)},
+                                  {"stem", as_utf8(fault.stem)}});
+  return all;
+}
+
 }  // namespace
+
+void name_after(const Trial& trial, Outcome& outcome) {
+  outcome.fault = trial.name();
+  outcome.has_flowing_input = trial.has_flowing_input;
+  outcome.faults.clear();
+  for (const Fault& fault : trial.faults) outcome.faults.push_back({fault.kind, fault.name(), fault.stem});
+}
+
+std::string stem_of(const Outcome& outcome) {
+  std::string stem(outcome.has_flowing_input ? kFlowingPrefix : "");
+  for (const NamedFault& fault : outcome.faults)
+    stem += &fault == &outcome.faults.back() ? fault.stem : fault.name + " + ";
+  return stem;
+}
 
 std::string test_words(TestEnd end) {
   return std::string(kTestEnds.at(static_cast<std::size_t>(end)));
@@ -34,6 +93,8 @@ json::object outcome_to_json(const Outcome& outcome) {
   const Verdict& verdict = outcome.verdict;
   json::object out{
       {"fault", as_utf8(outcome.fault)},
+      {"injected", written_faults(outcome)},
+      {"flowing_input", outcome.has_flowing_input},
       {"seed", outcome.seed},
       {"course", outcome.course},
       {"further", !outcome.is_required},
@@ -73,7 +134,7 @@ json::object outcome_to_json(const Outcome& outcome) {
 Outcome outcome_from_json(const json::value& value) {
   const json::value& seed = member(value, "seed");
   const std::vector<std::string> harms = texts_at(value, "harms");
-  return {
+  Outcome outcome{
       .fault = text_at(value, "fault"),
       .seed = seed.is_uint64() ? seed.get_uint64() : static_cast<std::uint64_t>(number_at(value, "seed")),
       .course = text_at(value, "course"),
@@ -106,6 +167,8 @@ Outcome outcome_from_json(const json::value& value) {
       .place = text_at(value, "place"),
       .paste = text_at(value, "paste"),
       .reads_after_refusal = flag_at(value, "reads_after_refusal")};
+  read_faults(value, outcome);
+  return outcome;
 }
 
 }  // namespace wt::harness::search

@@ -7,6 +7,7 @@
 
 #include "harness/check/oracle/excuses.h"
 #include "harness/search/names.h"
+#include "harness/search/trial.h"
 
 namespace wt::harness::search {
 
@@ -29,8 +30,17 @@ struct Signature {
   bool recovers = true;  // The service works on later input, or nothing has tested that.
 };
 
+// What a result keeps of one fault of a trial.
+struct NamedFault {
+  Kind kind = Kind::own;
+  std::string name{};
+  std::string stem{};  // It is the name without the number.
+};
+
 struct Outcome {
   std::string fault{};  // the name of the trial
+  std::vector<NamedFault> faults{};
+  bool has_flowing_input = false;
   std::uint64_t seed = 0;
   std::string course{};     // A hash of the times of the services' effects.
   std::size_t number = 0;   // in the plan; a stored result lacks it
@@ -61,6 +71,10 @@ struct Outcome {
   bool reads_after_refusal = false;  // The test has gone on to read although a write was refused.
 };
 
+// Gives the outcome the name and the faults of its trial.
+void name_after(const Trial& trial, Outcome& outcome);
+// Returns the name of the trial without the number of its last fault.
+std::string stem_of(const Outcome& outcome);
 // Whether two failures are one finding.
 bool have_same_cause(const Outcome& one, const Outcome& other);
 

@@ -102,7 +102,7 @@ bool Sweep::add_trials(const std::vector<Trial>& trials) {
 }
 
 bool Sweep::finish(const Job& job, Outcome outcome) {
-  outcome.fault = job.trial.name();
+  name_after(job.trial, outcome);
   outcome.seed = job.trial.seed;
   outcome.number = job.number;
   if (job.purpose == Job::Purpose::trial) running_.erase(outcome.fault);

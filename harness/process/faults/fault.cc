@@ -192,7 +192,10 @@ json::array to_json(const std::vector<Fault>& faults) {
                                   {"effect", static_cast<int>(fault.moment.effect)},
                                   {"step", fault.moment.steps.empty() ? "" : fault.moment.steps[0]},
                                   {"work_number", fault.work_number},
-                                  {"what", fault.moment.what}});
+                                  {"what", fault.moment.what},
+                                  {"section", fault.place.section},
+                                  {"pause_site", static_cast<int>(fault.place.site)},
+                                  {"subject", fault.place.subject}});
   }
   return all;
 }
@@ -217,6 +220,7 @@ std::vector<Fault> faults_from_json(const json::value& value) {
           text("what")}});
     if (!text("step").empty()) faults.back().moment.steps = {text("step")};
     faults.back().work_number = text("work_number");
+    faults.back().place = {text("section"), static_cast<PauseSite>(number("pause_site")), text("subject")};
   }
   return faults;
 }

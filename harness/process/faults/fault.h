@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/host/system/clock_link.h"
 #include "harness/process/faults/table.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/kernel/time.h"
@@ -61,6 +62,13 @@ struct Moment {
   std::string text() const;  // "before write to ledger"
 };
 
+// Where a pause of `wavetank test --max-delay` strikes.
+struct PausePlace {
+  std::string section{};  // a test, or the time between two
+  PauseSite site = site_request;
+  std::string subject{};  // a request, a thread or a process
+};
+
 // Before the number of a step, these words say that every pass counts.
 inline constexpr std::string_view kAtPass = " at pass";
 
@@ -82,6 +90,7 @@ struct Fault {
   std::vector<std::string> other_names{};  // of the same occurrence
   // While a pause shrinks: its list does not fail with this delay instead. With 0, it needs the pause.
   std::optional<std::int64_t> harmless_ms{};
+  PausePlace place{};  // Only a pause has one.
 
   Subject subject() const { return row_of(kind).subject; }
   bool has_rule() const { return !action.empty(); }

@@ -31,19 +31,14 @@ static_assert(std::ranges::all_of(kPauseRows,
 }  // namespace
 
 Fault pause_at(const std::string& section, PauseSite site, const std::string& subject) {
-  const char* const name = kPauseRows.at(site).name;
   return {.kind = Kind::pause,
-          .stem = absl::StrCat(section, ": ", name, " ", subject),
-          .point = name,
-          .site = {.api = subject, .group = section}};
-}
-
-PauseSite site_of(const Fault& pause) {
-  return std::ranges::find(kPauseRows, pause.point, &PauseRow::name)->site;
+          .stem = absl::StrCat(section, ": ", kPauseRows.at(site).name, " ", subject),
+          .place = {section, site, subject}};
 }
 
 std::string pause_in_words(const Fault& pause) {
-  return absl::Substitute(kPauseRows.at(site_of(pause)).words, pause.site.api, pause.nth, pause.delay_ms);
+  return absl::Substitute(kPauseRows.at(pause.place.site).words, pause.place.subject, pause.nth,
+                          pause.delay_ms);
 }
 
 }  // namespace wt::harness::faults

@@ -17,7 +17,7 @@ cluster::json::value PauseLog::to_json() const {
   using cluster::json::array;
   array all_sites;
   for (const auto& [pause, is_background] : sites)
-    all_sites.emplace_back(array{pause.site.group, static_cast<int>(faults::site_of(pause)), pause.site.api,
+    all_sites.emplace_back(array{pause.place.section, static_cast<int>(pause.place.site), pause.place.subject,
                                  pause.nth, is_background});
   array all_sections;
   for (const Section& one : sections) all_sections.emplace_back(array{one.name, one.began_ns, one.is_named});

@@ -40,9 +40,9 @@ Harshness harshness_of(const SuiteTest& test, const std::vector<faults::Fault>& 
   }
   Harshness harshness;
   for (const faults::Fault& pause : fired) {
-    if (is_section_of(pause.site.group, test)) {
+    if (is_section_of(pause.place.section, test)) {
       harshness.second = std::max(harshness.second, pause.delay_ms);
-    } else if (const auto gap = gaps_ns.find(pause.site.group);
+    } else if (const auto gap = gaps_ns.find(pause.place.section);
                gap != gaps_ns.end() && outlasts_its_test(pause)) {
       harshness.first = harshness.first || gap->second < from_ms(pause.delay_ms);
     }

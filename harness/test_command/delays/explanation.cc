@@ -29,7 +29,7 @@ std::int64_t tolerance_ms(const Fault& pause) {
 }
 
 bool have_same_subject(const Fault& one, const Fault& other) {
-  return one.point == other.point && one.site.api == other.site.api;
+  return one.place.site == other.place.site && one.place.subject == other.place.subject;
 }
 
 class Explainer {
@@ -112,7 +112,8 @@ void Explainer::reproduce() {
   const Trial none{.seed = failure_.seed};
   Trial all{.faults = failure_.pauses, .seed = failure_.seed};
   Trial own = all;
-  std::erase_if(own.faults, [this](const Fault& pause) { return !is_section_of(pause.site.group, test_); });
+  std::erase_if(own.faults,
+                [this](const Fault& pause) { return !is_section_of(pause.place.section, test_); });
   is_alone_ = test_.program != nullptr && !own.faults.empty();
   if (is_alone_ && !fails(none) && passing_ && fails(own)) return;
   is_alone_ = false;
@@ -125,7 +126,7 @@ void Explainer::reproduce() {
 bool Explainer::needs_pause_like(const Fault& known) {
   const std::vector<Fault>& pauses = failing_->trial.faults;
   const auto own = std::ranges::find_if(pauses, [&](const Fault& one) {
-    return have_same_subject(one, known) && is_section_of(one.site.group, test_);
+    return have_same_subject(one, known) && is_section_of(one.place.section, test_);
   });
   if (own == pauses.end()) return false;
   Trial trial{.faults = {*own}, .seed = calm_.run().seed};
@@ -147,10 +148,11 @@ void Explainer::prefer_own_pause() {
   const Trial found = failing_->trial;
   const std::vector<process::PauseLog::Site>& sites = test_.simulation->pauses.sites;
   for (const Fault& foreign : found.faults) {
-    if (is_section_of(foreign.site.group, test_) || (found.faults.size() == 1 && !outlasts_its_test(foreign)))
+    if (is_section_of(foreign.place.section, test_) ||
+        (found.faults.size() == 1 && !outlasts_its_test(foreign)))
       continue;
     const auto site = std::ranges::find_if(sites, [&](const process::PauseLog::Site& one) {
-      return have_same_subject(one.last_pass, foreign) && is_own_section(one.last_pass.site.group, test_);
+      return have_same_subject(one.last_pass, foreign) && is_own_section(one.last_pass.place.section, test_);
     });
     if (site == sites.end()) continue;
     Trial own{.faults = {site->last_pass.at(1)}, .seed = found.seed};
@@ -180,7 +182,7 @@ void Explainer::shrink() {
 }
 
 std::string Explainer::pause_clause(const Fault& pause) const {
-  const std::string& section = pause.site.group;
+  const std::string& section = pause.place.section;
   const bool is_plain = is_own_section(section, test_) ||
                         (test_.reported == nullptr && failing_->run.pauses.sections.size() < 2);
   return faults::pause_in_words(pause) + (is_plain ? "" : " (in " + section + ")");
@@ -232,7 +234,8 @@ Explanation Explainer::explain(const std::vector<Fault>& known) {
   const std::vector<Fault>& pauses = failing_->trial.faults;
   explanation.delay_ms = 0;
   for (const Fault& pause : pauses) *explanation.delay_ms += pause.delay_ms;
-  if (pauses.size() == 1 && is_section_of(pauses.front().site.group, test_)) explanation.own_pause = pauses;
+  if (pauses.size() == 1 && is_section_of(pauses.front().place.section, test_))
+    explanation.own_pause = pauses;
   return explanation;
 }
 

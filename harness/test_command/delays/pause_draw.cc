@@ -43,19 +43,19 @@ std::int64_t draw_delay_ms(RandomStream& random, std::int64_t max_delay_ms) {
 }  // namespace
 
 bool outlasts_its_test(const Fault& pause) {
-  return faults::site_of(pause) == site_metadata || faults::site_of(pause) >= site_opening;
+  return pause.place.site == site_metadata || pause.place.site >= site_opening;
 }
 
 void PauseDraw::add(const process::PauseLog& log) {
   for (const process::PauseLog::Section& section : log.sections) known_.insert(section.name);
   for (const process::PauseLog::Site& site : log.sites) {
     const Fault& pause = site.last_pass;
-    Fault& known = sections_[pause.site.group]
-                       .at(faults::site_of(pause))
+    Fault& known = sections_[pause.place.section]
+                       .at(pause.place.site)
                        .try_emplace(pause.stem, site)
                        .first->second.last_pass;
     known.nth = std::max(known.nth, pause.nth);
-    has_requests_ = has_requests_ || faults::site_of(pause) == site_request;
+    has_requests_ = has_requests_ || pause.place.site == site_request;
   }
 }
 

@@ -200,3 +200,29 @@ TEST_CASE("A campaign accepts neither a misspelt fault nor a rule without an act
   REQUIRE_FALSE(campaign.faults(send_few_orders).empty());
   CHECK(campaign.run_with(send_few_orders, {refused_send(9), forgetting()}).unreached.size() == 2);
 }
+
+TEST_CASE("A timeline keeps its order when the times get more digits") {
+  RecordedCampaign recorded;
+  const auto ship = [](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    run.cluster().advance(std::chrono::hours(2 * 24));
+    (void)sim::Producer(run).send("orders", "tea");
+    run.cluster().advance(std::chrono::hours(10 * 24));
+    run.expect(!run.fault("dies"), "order.lost");
+  };
+  const std::string timeline = recorded.campaign.run_with(ship, {{"dies"}}).failures.at(0).timeline;
+  REQUIRE_THAT(timeline, Catch::Contains("dies #1"));
+  CHECK(timeline.find("Produce orders-0") < timeline.find("dies #1"));
+}
+
+TEST_CASE("A report escapes the name and the text of an expectation") {
+  RecordedCampaign recorded;
+  const auto fails = [](sim::Run& run) {
+    run.expect(!run.fault("it\x1b[1m"), "lost\x1b[2J\nok", "one\r\xff\ntwo");
+  };
+  const sim::Result result = recorded.campaign.run(fails);
+  CHECK(result.failures.at(0).check == "lost\x1b[2J\nok");
+  CHECK_THAT(result.report(), Catch::Contains("lost\\x1b[2J\\nok") && Catch::Contains("one\\r") &&
+                                  Catch::Contains("\ntwo\n") && !Catch::Contains("\x1b") &&
+                                  !Catch::Contains("\xff"));
+}

@@ -6,11 +6,24 @@
 namespace wt::harness::search::known_findings_test {
 namespace {
 
+// The results of 0.9.0 have only the name of a trial.
+Outcome stored_run(const std::string& name) {
+  return outcome_from_json(json::object{{"fault", name}});
+}
+
+Outcome loss_by(const std::vector<Fault>& faults) {
+  Outcome outcome{.verdict = {VerdictKind::lost},
+                  .circumstance = Circumstance::undisturbed,
+                  .signature = {.lacking = {"Produce invoices"}, .extent = 1}};
+  name_after({faults}, outcome);
+  return outcome_from_json(outcome_to_json(outcome));
+}
+
 Summary search_with(VerdictKind first, VerdictKind second) {
   Summary summary;
   summary.planned = 2;
-  summary.outcomes = {{.fault = "kill after OffsetCommit orders by billing #1"},
-                      {.fault = "kill after OffsetCommit orders by billing #2"}};
+  summary.outcomes = {stored_run("kill after OffsetCommit orders by billing #1"),
+                      stored_run("kill after OffsetCommit orders by billing #2")};
   summary.outcomes[0].verdict.kind = first;
   summary.outcomes[1].verdict.kind = second;
   return summary;
@@ -36,7 +49,7 @@ TEST_CASE("a known failure keeps its extent, its recovery and its circumstance")
   Outcome lasting = loss;
   lasting.signature.recovers = false;
   Outcome at_stop = loss;
-  at_stop.fault = "billing: SIGTERM after Produce #1";
+  name_after({{{.kind = Kind::sigterm, .stem = "billing: SIGTERM after Produce"}}}, at_stop);
   at_stop.circumstance = Circumstance::handover;
   CHECK(KnownFindings(earlier).has(loss));
   for (const Outcome& worse : {larger, lasting, at_stop}) CHECK_FALSE(KnownFindings(earlier).has(worse));
@@ -45,6 +58,29 @@ TEST_CASE("a known failure keeps its extent, its recovery and its circumstance")
   CHECK(KnownFindings(earlier).has(larger));
   CHECK(KnownFindings(earlier).has(lasting));
   CHECK_FALSE(KnownFindings(earlier).has(at_stop));
+}
+
+TEST_CASE("the reader of an older result derives the kinds of its faults") {
+  const Outcome run =
+      stored_run("flowing input: late response to Produce #2 + billing: SIGTERM after Produce #1");
+  CHECK(run.has_flowing_input);
+  REQUIRE(run.faults.size() == 2);
+  CHECK(run.faults[0].kind == Kind::late);
+  CHECK(run.faults[1].kind == Kind::sigterm);
+  CHECK(stem_of(run) == "flowing input: late response to Produce #2 + billing: SIGTERM after Produce");
+}
+
+TEST_CASE("the words in a fault's name do not make its failure known") {
+  Summary earlier;
+  earlier.outcomes = {loss_by({{.kind = Kind::refused, .stem = "refuse Produce"}})};
+  CHECK(KnownFindings(earlier).has(loss_by({{.kind = Kind::refused, .stem = "refuse SEND"}})));
+  CHECK_FALSE(KnownFindings(earlier).has(loss_by({faults::own_fault("refuse the order")})));
+  CHECK_FALSE(KnownFindings(earlier).has(loss_by({faults::own_fault("order + invoice")})));
+  // Only a further fault may add to the harm.
+  Outcome larger = loss_by({{.kind = Kind::refused, .stem = "refuse Produce by c++"}});
+  larger.is_required = false;
+  larger.signature.extent = 2;
+  CHECK_FALSE(KnownFindings(earlier).has(larger));
 }
 
 TEST_CASE("a finding that is gone says how many of its faults were not judged") {
