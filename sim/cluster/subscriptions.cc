@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/cluster/named_subscription.h"
 #include "sim/cluster/topic_names.h"
 #include "sim/pulsar/topics/topics.h"
 #include "sim/stream/keys.h"
@@ -31,10 +32,12 @@ SubscriptionView view_of(pulsar::Subscription& subscription, std::int32_t partit
 }
 
 // What is durable of them, while nobody serves them.
-void add_durable(Cluster& cluster, const stream::PartitionKey& key, std::int64_t end,
+void add_durable(Cluster& cluster, const stream::PartitionKey& key, std::int64_t end, const std::string* only,
                  std::vector<SubscriptionView>& views) {
   const std::string prefix = stream::cursor_prefix(cluster.cluster_id(), key);
-  for (const metadata::KeyValue& item : cluster.metadata_store().items(prefix)) {
+  for (const metadata::KeyValue& item :
+       cluster.metadata_store().items(only == nullptr ? prefix : prefix + *only)) {
+    if (only != nullptr && item.key != prefix + *only) continue;
     const auto record = pulsar::CursorRecord::decode(item.value);
     if (!record.ok() || item.key == prefix) continue;  // without a name: the topic's own
     SubscriptionView& view = views.emplace_back();
@@ -47,9 +50,9 @@ void add_durable(Cluster& cluster, const stream::PartitionKey& key, std::int64_t
   }
 }
 
-}  // namespace
-
-std::optional<std::vector<SubscriptionView>> subscriptions_of(Cluster& cluster, std::string_view topic) {
+// Without `only`, it returns all.
+std::optional<std::vector<SubscriptionView>> views_in(Cluster& cluster, std::string_view topic,
+                                                      const std::string* only) {
   const controller::ImagePtr image = cluster.image();
   const controller::TopicState* state =
       image == nullptr ? nullptr : image->topic(resolve_topic(cluster, topic));
@@ -64,14 +67,27 @@ std::optional<std::vector<SubscriptionView>> subscriptions_of(Cluster& cluster, 
     const broker::Found found = broker->find(state->topic_id, number);
     // Until its log is open, a leader does not know where that ends, and every backlog would look empty.
     if (found.partition == nullptr || found.partition->role() != broker::Role::leader) continue;
-    if (loaded != nullptr && loaded->is_open()) {
+    if (loaded == nullptr || !loaded->is_open()) {
+      add_durable(cluster, {state->topic_id, number}, found.partition->ordinals().end, only, views);
+    } else if (only == nullptr) {
       for (const auto& [name, subscription] : loaded->subscriptions())
         views.push_back(view_of(*subscription, number));
-    } else {
-      add_durable(cluster, {state->topic_id, number}, found.partition->ordinals().end, views);
+    } else if (const auto one = loaded->subscriptions().find(*only); one != loaded->subscriptions().end()) {
+      views.push_back(view_of(*one->second, number));
     }
   }
   return views;
+}
+
+}  // namespace
+
+std::optional<std::vector<SubscriptionView>> subscriptions_of(Cluster& cluster, std::string_view topic) {
+  return views_in(cluster, topic, nullptr);
+}
+
+std::optional<std::vector<SubscriptionView>> subscriptions_named(Cluster& cluster, std::string_view topic,
+                                                                 const std::string& name) {
+  return views_in(cluster, topic, &name);
 }
 
 std::vector<SubscriptionView> taken_together(const std::vector<SubscriptionView>& of_partitions) {

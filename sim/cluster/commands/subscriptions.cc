@@ -1,5 +1,6 @@
 // The queries for Pulsar's subscriptions.
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/named_subscription.h"
 #include "sim/cluster/whole_lists.h"
 #include "sim/controller/names.h"
 
@@ -56,11 +57,11 @@ bool is_fully_served(const Cluster& cluster, std::string_view topic) {
 
 Result<SubscriptionState> get_subscription(const Context& context, const SubscriptionRequest& request) {
   const std::string topic = controller::kafka_topic_name(request.topic);
-  const std::optional<std::vector<SubscriptionView>> all = subscriptions_of(context.cluster, topic);
+  const std::optional<std::vector<SubscriptionView>> all =
+      subscriptions_named(context.cluster, topic, request.subscription);
   if (!all) return no_topic(topic);
-  for (const SubscriptionView& one : taken_together(*all)) {
-    if (one.name != request.subscription) continue;
-    SubscriptionState out = subscription_state(topic, one);
+  if (!all->empty()) {
+    SubscriptionState out = subscription_state(topic, taken_together(*all).front());
     out.partition.reset();
     out.next_unacked.reset();
     if (!is_fully_served(context.cluster, topic)) out.backlog.reset();
