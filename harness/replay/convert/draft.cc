@@ -7,6 +7,7 @@
 #include <array>
 
 #include "harness/core/simulation/broker_lag.h"
+#include "harness/replay/convert/causes.h"
 #include "harness/replay/convert/loads.h"
 #include "sim/cluster/commands/rule_names.h"
 #include "sim/cluster/topic_names.h"
@@ -90,8 +91,7 @@ Records records_in(const json::object& from, const std::string& topic) {
 bool Draft::is_real(ConnectionId connection) {
   const auto [known, is_new] = is_real_.try_emplace(connection, false);
   if (is_new) {
-    known->second =
-        std::ranges::count(simulated_.streams().connections_of(simulated_.outside_node()), connection) > 0;
+    known->second = simulated_.streams().is_external(connection);
     transcript_.has_real_clients = transcript_.has_real_clients || known->second;
   }
   return known->second;
@@ -133,6 +133,16 @@ std::size_t Draft::add_client(Client client) {
   return transcript_.clients.size() - 1;
 }
 
+void Draft::see(std::size_t client, ConnectionId connection) {
+  if (!connections_[client].insert(connection).second) return;
+  clients_.emplace(connection, client);
+  if (!is_open(connection)) on_connection_end(connection);
+}
+
+void Draft::on_connection_end(ConnectionId connection) {
+  while (const auto user = clients_.extract(connection)) closed_.emplace(user.mapped(), connection);
+}
+
 void Draft::leave(std::size_t client) {
   if (connections_.erase(client) > 0) add({.kind = Action::Kind::leave, .client = client});
 }
@@ -168,10 +178,12 @@ ActionRef Draft::add(Action action) {
 void Draft::catch_up() {
   add_topics();
   add_crashes();
-  for (auto at = connections_.begin(); at != connections_.end();) {
-    std::erase_if(at->second, [this](ConnectionId connection) { return !is_open(connection); });
-    if (at->second.empty()) append({.kind = Action::Kind::disconnect, .client = at->first});
-    at = at->second.empty() ? connections_.erase(at) : std::next(at);
+  for (const auto& [client, connection] : std::exchange(closed_, {})) {
+    const auto known = connections_.find(client);
+    if (known == connections_.end() || known->second.erase(connection) == 0 || !known->second.empty())
+      continue;
+    connections_.erase(known);
+    append({.kind = Action::Kind::disconnect, .client = client});
   }
 }
 
@@ -433,10 +445,10 @@ void Draft::settle_sends() {
   for (Action& send : transcript_.actions) {
     if (send.kind != Action::Kind::send || send.has_effect || !send.error.empty()) continue;
     const auto left = unclaimed.find(send.records.front().content());
-    if (left == unclaimed.end())
-      note_untranslated(
-          "A send to " + send.records.front().place.first +
-          " is left out, because it was never acknowledged and its records cannot be read at the end.");
+    if (left == unclaimed.end()) {
+      note_untranslated(abandoned_send_note(send.records.front().place.first));
+      if (send.needs) transcript_.abandoned_sends.try_emplace(*send.needs, send);
+    }
     send.has_effect = left != unclaimed.end() && left->second > 0;
     if (send.has_effect) claim(send);
   }

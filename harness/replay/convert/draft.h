@@ -41,7 +41,7 @@ class Draft {
   std::size_t add_client(Client client);
   Client& client(std::size_t index) { return transcript_.clients[index]; }
   // A client has disconnected when all connections that it was seen on are closed.
-  void see(std::size_t client, ConnectionId connection) { connections_[client].insert(connection); }
+  void see(std::size_t client, ConnectionId connection);
   bool is_connected(std::size_t client) const { return connections_.contains(client); }
   void leave(std::size_t client);
 
@@ -63,6 +63,7 @@ class Draft {
   std::optional<ActionRef> end_request(ConnectionId connection);
 
   void on_restored(const Place& place, std::int64_t end_offset);
+  void on_connection_end(ConnectionId connection);
   void on_call(std::string_view request);
   void on_response(std::string_view response);
   void on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action);
@@ -93,6 +94,9 @@ class Draft {
   std::uint64_t sequence_ = 0;
   std::map<ConnectionId, bool> is_real_;
   std::map<std::size_t, std::set<ConnectionId>> connections_;
+  std::multimap<ConnectionId, std::size_t> clients_;  // The same the other way round.
+  std::set<std::pair<std::size_t, ConnectionId>>
+      closed_;  // catch_up() has yet to take these from their clients.
   std::list<Open> open_;
   std::map<std::uint64_t, std::list<Open>::iterator> open_by_sequence_;
   std::optional<ActionRef> last_closed_;

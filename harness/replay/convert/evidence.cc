@@ -80,7 +80,7 @@ class Inquiry {
     if (question_.check == Question::Check::duplicate) {
       if (Evidence copies = find_copies(); !copies.records.empty()) return copies;
     }
-    return found.records.empty() ? Evidence{{}, doubt_} : found;
+    return found.records.empty() ? Evidence{{}, doubt_, why_no_loss()} : found;
   }
 
  private:
@@ -101,6 +101,16 @@ class Inquiry {
   bool is_named(const WrittenRecord& record) const {
     return std::ranges::any_of(question_.matches,
                                [&record](const std::string& match) { return matches(record, match); });
+  }
+
+  std::string why_no_loss() const {
+    if (question_.check != Question::Check::lost) return "";
+    if (has_input_ && unconsumed_.empty()) return "each consumed record that was examined has an output";
+    const std::string of_topic = question_.topic.empty() ? "" : " of " + question_.topic;
+    return (has_input_ ? unconsumed_ + " has no output, but was not" : "no record" + of_topic + " was") +
+           " consumed. That takes a committed offset beyond it, or a subscription without a backlog, at the "
+           "end "
+           "of the recording";
   }
 
   bool is_consumed(const RecordPosition& at) const {
@@ -173,16 +183,49 @@ class Inquiry {
     }
     if (doubt_.empty()) doubt_ = doubt;
     for (const Family& family : families) {
-      if (!is_consumed(family.copies.front()->at)) continue;
+      if (!is_consumed(family.copies.front()->at)) {
+        if (unconsumed_.empty() && !loss_of(family, doubt).empty())
+          unconsumed_ = "the record " + quoted_record(*family.copies.front()) + " of " + topic;
+        continue;
+      }
       const std::string finding = is_loss ? loss_of(family, doubt) : duplicate_of(family);
       if (finding.empty()) continue;
       Evidence evidence{
           {content_of(*family.copies.front())},
           absl::StrCat("The record ", quoted_record(*family.copies.front()), " of ", topic, finding)};
       for (const WrittenRecord* const output : family.outputs) evidence.records.insert(content_of(*output));
+      if (is_loss) add_failed_outputs(topic, families, family, evidence);
       return evidence;
     }
     return {};
+  }
+
+  // No topic has the outputs whose sends have failed, but they tell which fault has caused the loss.
+  void add_failed_outputs(const std::string& topic, const std::vector<Family>& families, const Family& lost,
+                          Evidence& evidence) const {
+    std::map<std::string, std::vector<WrittenRecord>> failed;  // by topic
+    const auto add = [&failed](const Action& send) {
+      for (const Record& record : send.records) {
+        WrittenRecord& one = failed[record.place.first].emplace_back();
+        one.at = {record.place.first, record.place.second, -1};
+        one.key = record.key;
+        one.value = record.value;
+      }
+    };
+    for (const Action& action : transcript_.actions) {
+      if (!action.error.empty()) add(action);
+    }
+    for (const auto& [fault, send] : transcript_.abandoned_sends) add(send);
+    RecordList inputs;
+    for (const Family& family : families) inputs.push_back(family.copies.front());
+    for (const auto& [other, records] : failed) {
+      if (other == topic) continue;
+      RecordList outputs = records_.contains(other) ? reactions(topic, records_.at(other)) : RecordList();
+      for (const WrittenRecord& record : records) outputs.push_back(&record);
+      for (const auto& [output, input] : find_links(inputs, outputs).input_of) {
+        if (&families[input] == &lost) evidence.records.insert(content_of(*outputs[output]));
+      }
+    }
   }
 
   // The user's word counts as a link.
@@ -275,6 +318,7 @@ class Inquiry {
   bool has_resend_ = false;
   bool has_input_ = false;
   std::string doubt_;
+  std::string unconsumed_;  // The first input that lacks both an output and a commit.
 };
 
 }  // namespace

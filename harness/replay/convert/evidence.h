@@ -22,6 +22,7 @@ struct Evidence {
   std::set<Record::Content> records;  // It is empty unless the check fails.
   // With records, it states the finding. Without, it says why the recording cannot tell, or is empty.
   std::string sentence;
+  std::string acquittal{};  // Without either, it may say why the check does not fail.
 };
 
 Evidence find_evidence(const Transcript& transcript, const traffic::History& history,

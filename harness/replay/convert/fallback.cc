@@ -1,5 +1,8 @@
 #include "harness/replay/convert/fallback.h"
 
+#include <algorithm>
+
+#include "harness/replay/convert/idle_time.h"
 #include "harness/replay/convert/interleaving.h"
 #include "harness/replay/convert/needed_faults.h"
 #include "harness/replay/convert/raw_steps.h"
@@ -94,6 +97,20 @@ std::vector<Fidelity> fidelities_for(const Wire& wire, const Transcript& transcr
   return all;
 }
 
+// Each fidelity is first tried without the idle time, if that saves steps.
+std::vector<std::pair<Fidelity, const Wire*>> attempts_for(const Wire& wire, const std::optional<Wire>& quiet,
+                                                           const Transcript& transcript) {
+  std::vector<std::pair<Fidelity, const Wire*>> all;
+  for (const Fidelity fidelity : fidelities_for(wire, transcript)) {
+    const auto requests_of = [&](const Wire& one) {
+      return std::ranges::count(kept_exchanges(one, transcript, fidelity), true);
+    };
+    if (quiet && requests_of(*quiet) < requests_of(wire)) all.emplace_back(fidelity, &*quiet);
+    all.emplace_back(fidelity, &wire);
+  }
+  return all;
+}
+
 }  // namespace
 
 Reproduction best_reproduction(Conversion translated, const Transcript& transcript,
@@ -109,8 +126,9 @@ Reproduction best_reproduction(Conversion translated, const Transcript& transcri
   if (!again.ok()) return std::move(best.result);
   std::string raw_difference;
   bool has_raw_passed = false;
-  for (const Fidelity fidelity : fidelities_for(wire, transcript)) {
-    Transcript raw = with_raw_steps(*again, wire, fidelity);
+  const std::optional<Wire> quiet = without_idle_time(wire, *again);
+  for (const auto& [fidelity, requests] : attempts_for(wire, quiet, transcript)) {
+    Transcript raw = with_raw_steps(*again, *requests, fidelity);
     raw.notes = transcript.notes;
     Conversion conversion = write_scenario(raw, {kOriginalRules});
     conversion.difference = find_difference(conversion.scenario, raw, conversion.observed);

@@ -8,6 +8,7 @@
 
 #include "harness/replay/convert/needed_faults.h"
 #include "sim/cluster/commands/command.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -20,16 +21,17 @@ bool ends_transaction(const Incident& one) {
 }
 
 // Returns what stays equal if other clients do the same work. Those have other names, make other requests,
-// and may find another broker in charge.
+// and may find another broker in charge. The names in a scenario are UTF-8.
 Incident essence_of(const Incident& one) {
-  Incident essence{.kind = one.kind, .topic = one.topic, .partition = one.partition, .group = one.group};
+  Incident essence{
+      .kind = one.kind, .topic = one.topic, .partition = one.partition, .group = as_utf8(one.group)};
   // Only a Kafka transaction has an epoch, and an id that its client has chosen.
-  if (!ends_transaction(one) || one.current_epoch >= 0) essence.transaction = one.transaction;
+  if (!ends_transaction(one) || one.current_epoch >= 0) essence.transaction = as_utf8(one.transaction);
   switch (one.kind) {
     case IncidentKind::fault:
       return {.kind = one.kind, .point = one.point, .action = one.action};
     case IncidentKind::producer_fence:
-      return {.kind = one.kind, .transaction = one.transaction};
+      return {.kind = one.kind, .transaction = as_utf8(one.transaction)};
     case IncidentKind::leader_change:
       essence.broker = std::min(one.broker, 0);
       return essence;

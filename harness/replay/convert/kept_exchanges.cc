@@ -115,21 +115,15 @@ class Selection {
            (is_exact(fidelity_) || exchange.before_pause || !is_misdirected(exchange));
   }
 
-  // A member must be heard three times in a session, as real ones are.
+  // A member must be heard twice in a session, which leaves room for the time that other steps take.
   DurationNs longest_silence_ns(const Exchange& exchange) const {
-    const std::int64_t session_ms = wire_.links[exchange.link].session_timeout_ms;
-    if (is_exact(fidelity_)) return kShortestSession_ns / 3;
-    return (session_ms > 0 ? from_ms(session_ms) : kUsualSession_ns) / 3;
+    return is_exact(fidelity_) ? kShortestSession_ns / 3 : session_ns(wire_.links[exchange.link]) / 2;
   }
   void add(std::size_t index) {
     const Exchange& exchange = wire_.exchanges[index];
     const auto [known, is_new] = runs_.try_emplace({exchange.link, exchange.api}, Run{index, index});
     Run& run = known->second;
-    const Exchange& before = wire_.exchanges[run.last];
-    const bool repeats = !is_new && is_repeatable(exchange) && is_repeatable(before) &&
-                         without(exchange.body, "requestId") == without(before.body, "requestId") &&
-                         outcome_of(*exchange.response) == outcome_of(*before.response);
-    if (!repeats) {
+    if (is_new || !repeats(exchange, wire_.exchanges[run.last])) {
       end(run);
       run = {index, index};
       kept_[index] = true;
@@ -170,6 +164,16 @@ bool can_translate_writes(const Wire& wire) {
 
 std::vector<bool> kept_exchanges(const Wire& wire, const Transcript& transcript, Fidelity fidelity) {
   return Selection(wire, transcript, fidelity).take();
+}
+
+bool repeats(const Exchange& later, const Exchange& earlier) {
+  return is_repeatable(later) && is_repeatable(earlier) &&
+         without(later.body, "requestId") == without(earlier.body, "requestId") &&
+         outcome_of(*later.response) == outcome_of(*earlier.response);
+}
+
+DurationNs session_ns(const Link& link) {
+  return link.session_timeout_ms > 0 ? from_ms(link.session_timeout_ms) : kUsualSession_ns;
 }
 
 bool is_misdirected(const Exchange& exchange) {

@@ -33,6 +33,9 @@ constexpr bool is_exact(Fidelity fidelity) {
 bool can_translate_writes(const Wire& wire);
 // Returns a flag for each exchange.
 std::vector<bool> kept_exchanges(const Wire& wire, const Transcript& transcript, Fidelity fidelity);
+// Whether the later of two requests with one link and API repeats the earlier one, with the same outcome.
+bool repeats(const Exchange& later, const Exchange& earlier);
+DurationNs session_ns(const Link& link);
 // Whether the broker has said that it is not the one for this request.
 bool is_misdirected(const Exchange& exchange);
 // Returns the parts of a response that tell its outcome.

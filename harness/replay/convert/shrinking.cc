@@ -8,8 +8,10 @@
 #include <algorithm>
 
 #include "harness/core/simulation/check_names.h"
+#include "harness/replay/convert/causes.h"
 #include "harness/replay/convert/conversion.h"
 #include "harness/replay/convert/evidence.h"
+#include "harness/replay/convert/needed_faults.h"
 #include "harness/replay/fuzzer/campaign.h"
 
 namespace wt::harness::convert {
@@ -97,7 +99,24 @@ class RecordShrinker {
   RecordShrinker(Transcript transcript, Conversion whole)
       : transcript_(std::move(transcript)), best_(std::move(whole)) {}
 
-  Conversion keep_only(const Contents& kept, bool keeps_empty_topics) {
+  Conversion keep_loss(Contents kept) {
+    is_of_loss_ = true;
+    Transcript whole = transcript_;
+    causes_ = keep_causes_of_loss(kept, whole);
+    kept.insert(causes_.records.begin(), causes_.records.end());
+    if (causes_.has_abandoned_send) {
+      if (Conversion converted = convert(whole); converted.difference.empty()) {
+        transcript_ = std::move(whole);
+        best_ = std::move(converted);
+      }
+    }
+    Conversion small = keep_only(kept);
+    if (lacking_causes(small) > 0)
+      small.notes.insert("The scenario lacks a failure that may have caused the loss.");
+    return small;
+  }
+
+  Conversion keep_only(const Contents& kept) {
     Contents others;
     for (const Action& action : transcript_.actions) {
       for (const Record& record : action.records) {
@@ -105,7 +124,8 @@ class RecordShrinker {
       }
     }
     remove_records(others);
-    if (!keeps_empty_topics) remove_empty_topics();
+    // The empty output topic is what shows a loss.
+    if (!is_of_loss_) remove_empty_topics();
     while (remove_options() || remove_clients() || remove_steps(2) || remove_steps(1)) {
     }
     if (is_cut_short_ || runs_left_ <= 0) best_.notes.insert("Shrinking has stopped at its limit of runs.");
@@ -113,6 +133,10 @@ class RecordShrinker {
   }
 
  private:
+  std::ptrdiff_t lacking_causes(const Conversion& conversion) const {
+    return std::ranges::count_if(causes_.details,
+                                 [&conversion](Detail one) { return conversion.left_out.contains(one); });
+  }
   void remove_records(const Contents& records) {
     if (records.empty()) return;
     if (runs_left_ < kMostShrinkingRuns / 2) {
@@ -121,7 +145,8 @@ class RecordShrinker {
     }
     runs_left_ -= 2 * static_cast<int>(transcript_.details.size());
     Transcript smaller = without_records(transcript_, records);
-    if (Conversion converted = convert(smaller); converted.difference.empty()) {
+    if (Conversion converted = convert(smaller);
+        converted.difference.empty() && lacking_causes(converted) <= lacking_causes(best_)) {
       transcript_ = std::move(smaller);
       best_ = std::move(converted);
     } else if (records.size() > 1) {
@@ -177,7 +202,10 @@ class RecordShrinker {
     for (std::ptrdiff_t at = 0; runs_left_ > 0 && at + count <= std::ssize(best_.scenario.steps); ++at) {
       scenario::Scenario candidate = best_.scenario;
       const auto first = candidate.steps.begin() + at;
-      if (std::any_of(first, first + count, tells_cause)) continue;
+      const auto stays = [this](const scenario::Step& step) {
+        return tells_cause(step) || (is_of_loss_ && is_fault_command(step.word()));
+      };
+      if (std::any_of(first, first + count, stays)) continue;
       candidate.steps.erase(first, first + count);
       if (!accept(candidate)) continue;
       has_removed = true;
@@ -188,6 +216,8 @@ class RecordShrinker {
 
   Transcript transcript_;
   Conversion best_;
+  bool is_of_loss_ = false;
+  Causes causes_;
   int runs_left_ = kMostShrinkingRuns;
   bool is_cut_short_ = false;
 };
@@ -218,6 +248,7 @@ StatusOr<Conversion> shrink(const Transcript& transcript, const traffic::History
   using Check = Question::Check;
   const std::pair<std::string, std::string> parts = absl::StrSplit(check, absl::MaxSplits(':', 1));
   const bool is_of_records = parts.first == "lost" || parts.first == "duplicate";
+  std::string reason = is_of_records ? "" : ", or 'wavetank run' has none of that name";
   if (!is_of_records) {
     if (std::optional<Conversion> small = shrink_finding(whole, check)) return *std::move(small);
   } else if (!parts.second.empty() && !transcript.logs.contains(parts.second)) {
@@ -227,8 +258,9 @@ StatusOr<Conversion> shrink(const Transcript& transcript, const traffic::History
     const Evidence evidence = find_evidence(
         transcript, history, {parts.first == "lost" ? Check::lost : Check::duplicate, parts.second, matches});
     if (!evidence.records.empty()) {
-      // The empty output topic is what shows a loss.
-      Conversion small = RecordShrinker(transcript, whole).keep_only(evidence.records, parts.first == "lost");
+      RecordShrinker shrinker(transcript, whole);
+      Conversion small =
+          parts.first == "lost" ? shrinker.keep_loss(evidence.records) : shrinker.keep_only(evidence.records);
       small.scenario.about = evidence.sentence;
       return small;
     }
@@ -236,9 +268,9 @@ StatusOr<Conversion> shrink(const Transcript& transcript, const traffic::History
       return make_status(StatusCode::kNotFound, "Wavetank cannot tell whether the check '" + check +
                                                     "' fails: " + evidence.sentence +
                                                     ". Name one record, and then its outputs, with --match.");
+    if (!evidence.acquittal.empty()) reason = ", because " + evidence.acquittal;
   }
-  std::string message = "The check '" + check + "' does not fail" +
-                        (is_of_records ? "" : ", or 'wavetank run' has none of that name") +
+  std::string message = "The check '" + check + "' does not fail" + reason +
                         ". A recording does not hold the checks of your test.";
   if (!find_evidence(transcript, history, {Check::lost}).records.empty()) message += " Try 'lost'.";
   if (!find_evidence(transcript, history, {Check::duplicate}).records.empty()) message += " Try 'duplicate'.";

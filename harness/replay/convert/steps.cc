@@ -6,6 +6,7 @@
 #include "harness/replay/convert/conversion.h"
 #include "harness/replay/convert/names.h"
 #include "harness/replay/convert/schema_fit.h"
+#include "harness/replay/scenario/saved_values.h"
 #include "harness/replay/scenario/schema.h"
 #include "sim/cluster/json_bytes.h"
 #include "sim/formats/text/utf8.h"
@@ -63,6 +64,46 @@ void erase_default_counts(json::object& call) {
   }
 }
 
+// Commands are JSON, which has no other bytes. A broker in Java reads a name in the same way.
+void make_utf8(json::object& fields, std::set<std::string>& notes) {
+  std::string text = json::serialize(fields);
+  if (is_utf8(text)) return;
+  fields = cluster::parse_answer(as_utf8(std::move(text)));
+  notes.insert("In names, U+FFFD stands for each byte that is not UTF-8.");
+}
+
+// Returns the consumers that read many partitions in a few sweeps, and commit nothing. A simulated client for
+// each partition would ask for the metadata of all the others.
+std::set<std::size_t> wide_readers(const std::list<Action>& actions) {
+  constexpr std::size_t kLeastPartitions = 33;
+  constexpr int kMostSweeps = 8;
+  struct Reader {
+    std::set<Place> places;
+    int sweeps = 0;
+    bool commits = false;
+  };
+  std::map<std::size_t, Reader> readers;
+  std::set<Place> sweep;
+  std::optional<std::size_t> sweeper;
+  for (const Action& action : actions) {
+    const auto previous =
+        std::exchange(sweeper, action.kind == Action::Kind::poll ? action.client : std::nullopt);
+    if (action.kind == Action::Kind::commit) readers[*action.client].commits = true;
+    if (!sweeper) continue;
+    Reader& reader = readers[*sweeper];
+    reader.places.insert(action.place);
+    if (previous == sweeper && sweep.insert(action.place).second) continue;
+    sweep = {action.place};
+    ++reader.sweeps;
+  }
+  std::set<std::size_t> wide;
+  for (const auto& [client, reader] : readers) {
+    if (!reader.commits && reader.places.size() >= kLeastPartitions && reader.sweeps <= kMostSweeps)
+      wide.insert(client);
+  }
+  return wide;
+}
+
 class StepWriter {
  public:
   StepWriter(const Transcript& transcript, const std::set<Detail>& left_out, Timing timing)
@@ -97,11 +138,11 @@ class StepWriter {
   }
 
   Conversion write() {
-    for (const Action& action : transcript_.actions) {
+    for (auto next = transcript_.actions.begin(); next != transcript_.actions.end();) {
+      const Action& action = *next++;
+      next_ = next == transcript_.actions.end() ? nullptr : &*next;
       if (action.unless && action.client) await_retry(action);
-      if ((action.needs && !has(*action.needs)) ||
-          (action.unless && (has(*action.unless) || has(kOriginalRules))))
-        continue;
+      if (!is_written(action)) continue;
       now_ns_ = action.begin_ns;
       const std::size_t before = steps().size();
       write(action);
@@ -109,6 +150,7 @@ class StepWriter {
       const bool is_held = action.held_by && has(*action.held_by);
       if (is_held) run_in_background(steps().back());
       if (is_held && action.is_retried) await_hold(action, before);
+      if (action.is_abandoned) abandon(action);
       written_ns_ = std::max(now_ns_, is_held ? 0 : action.end_ns);
     }
     now_ns_ = transcript_.end_ns;
@@ -120,7 +162,12 @@ class StepWriter {
       for (const Action& action : transcript_.last_disconnections) write(action);
     }
     expect_final_state();
-    for (Step& step : steps()) fit_to_schema(step.call, *scenario::message_type("Step"), out_.notes);
+    for (Step& step : steps()) {
+      fit_to_schema(step.call, *scenario::message_type("Step"), out_.notes);
+      make_utf8(step.call, out_.notes);
+      if (step.expect) make_utf8(*step.expect, out_.notes);
+    }
+    scenario::escape_unsaved_names(steps());
     return std::move(out_);
   }
 
@@ -142,6 +189,10 @@ class StepWriter {
 
   std::vector<Step>& steps() { return out_.scenario.steps; }
   bool has(Detail detail) const { return !out_.left_out.contains(detail); }
+  bool is_written(const Action& action) const {
+    return (!action.needs || has(*action.needs)) &&
+           !(action.unless && (has(*action.unless) || has(kOriginalRules)));
+  }
   const Client& client_of(const Action& action) const { return transcript_.clients[*action.client]; }
   bool is_assigned(const Action& action) const {
     const Client& client = client_of(action);
@@ -149,7 +200,20 @@ class StepWriter {
   }
   // A simulated consumer polls and commits all its partitions at once, so outside a group each has its own.
   ActorId id_of(const Action& action) const {
-    return {*action.client, is_assigned(action) ? action.place : Place()};
+    return {*action.client,
+            is_assigned(action) && !wide_readers_.contains(*action.client) ? action.place : Place()};
+  }
+  // One poll or commit stands for those that a consumer makes in several partitions at once. Returns them
+  // with the last, and until then nothing.
+  std::map<Place, const Action*> gather(const Action& action) {
+    gathered_.emplace(action.place, &action);
+    const bool goes_on =
+        client_of(action).kind == "kafka_consumer" && next_ != nullptr && next_->kind == action.kind &&
+        id_of(*next_) == id_of(action) && is_written(*next_) && !next_->unless &&
+        next_->error == action.error && next_->held_by == action.held_by &&
+        !gathered_.contains(next_->place) &&
+        next_->begin_ns - action.begin_ns < (timing_ == Timing::exact ? kMillisecond_ns : kSecond_ns);
+    return goes_on ? std::map<Place, const Action*>() : std::exchange(gathered_, {});
   }
 
   // Short pauses of real clients are noise, unless the cluster is busy with a command.
@@ -192,6 +256,17 @@ class StepWriter {
     Step& step = add({{"get", "rule"}, {"rule", rule.mapped()}});
     step.expect = json::object{{"holding", 1}};
     step.within_ms = kFinalState_ms;
+  }
+  // A simulated client would send again, so it goes as soon as the latest rule has struck.
+  void abandon(const Action& send) {
+    run_in_background(steps().back());
+    const auto rule = std::ranges::find(steps().rbegin(), steps().rend(), "add_rule", &Step::word);
+    if (rule == steps().rend()) return;
+    const std::string name = rule->name = "fault " + std::to_string(*send.needs);
+    Step& step = add({{"get", "rule"}, {"rule", name}});
+    step.expect = json::object{{"hits", 1}};
+    step.within_ms = kFinalState_ms;
+    tell(actors_.extract(id_of(send)).mapped(), "remove_client");
   }
   void await_retry(const Action& retry) {
     const auto held = held_steps_.extract(*retry.client);
@@ -264,8 +339,9 @@ class StepWriter {
       case Action::Kind::poll:
         return write_poll(action);
       case Action::Kind::commit:
-      case Action::Kind::send_offset:
         return write_commit(action);
+      case Action::Kind::send_offset:
+        return write_offset(action);
       case Action::Kind::acknowledge: {
         json::object call = action.call;
         put_values(call, action.records, std::nullopt);
@@ -386,44 +462,58 @@ class StepWriter {
     actor.positions[place] = offset;
   }
   void write_poll(const Action& action) {
+    const std::map<Place, const Action*> polls = gather(action);
+    if (polls.empty()) return;
     Actor& actor = actor_for(action);
     json::object call;
-    if (client_of(action).kind == "kafka_consumer") {
+    std::size_t count = 0;
+    for (const auto& [place, poll] : polls) {
+      count += poll->records.size();
+      if (client_of(action).kind != "kafka_consumer") continue;
       // A member begins at its group's offset.
-      if (is_assigned(action) || actor.positions.contains(action.place)) {
-        seek(actor, action.place, action.records.front().offset);
+      if (is_assigned(action) || actor.positions.contains(place)) {
+        seek(actor, place, poll->records.front().offset);
       } else if (deserted_groups_.erase(text_at(client_of(action).options, "group")) > 0) {
         call["wait_ms"] = kRebalance_ms;
       }
-      actor.positions[action.place] = action.records.back().offset + 1;
+      actor.positions[place] = poll->records.back().offset + 1;
     }
     actor.has_polled = true;
-    if (has(kResults)) call["count"] = action.records.size();
+    if (has(kResults)) call["count"] = count;
     Step& step = tell(actor, "poll", std::move(call));
     // No order holds between partitions.
-    const bool is_ordered = is_assigned(action) || places_[*action.client].size() == 1;
-    step.expect =
-        is_ordered ? expected_values(action.records) : json::object{{"count", action.records.size()}};
+    const bool is_ordered = (is_assigned(action) && !wide_readers_.contains(*action.client)) ||
+                            places_[*action.client].size() == 1;
+    step.expect = is_ordered ? expected_values(action.records) : json::object{{"count", count}};
     relax(step);
   }
-  void write_commit(const Action& action) {
-    const std::pair key(text_at(action.call, "group"), action.place);
+  bool is_idle(const Action& action) const {
     const auto known = actors_.find(id_of(action));
-    const bool is_idle =
-        known == actors_.end() || (!known->second.has_polled && known->second.transaction.empty());
+    return known == actors_.end() || (!known->second.has_polled && known->second.transaction.empty());
+  }
+  bool repeats_commit(const Action& action) const {
+    const auto last = committed_.find({text_at(action.call, "group"), action.place});
+    return last != committed_.end() && last->second == action.offset;
+  }
+  void write_commit(const Action& action) {
+    const std::map<Place, const Action*> commits = gather(action);
+    const auto is_old = [this](const auto& one) { return repeats_commit(*one.second); };
     // A commit that only repeats the last one is noise.
-    if (is_idle && !leading_offsets_.contains(&action) && committed_.contains(key) &&
-        committed_[key] == action.offset)
-      return;
+    if (commits.empty() || (is_idle(action) && std::ranges::all_of(commits, is_old))) return;
     Actor& actor = actor_for(action);
-    if (action.kind == Action::Kind::commit) {
+    for (const auto& [place, commit] : commits) {
+      if (commits.size() > 1 && repeats_commit(*commit) && !actor.positions.contains(place)) continue;
       // A member that has been thrown out must commit before its next heartbeat tells it so.
-      if (action.error.empty() || !actor.has_polled) seek(actor, action.place, action.offset);
-      tell(actor, "commit", {}, action.error);
-      actor.has_polled = false;
-      if (action.error.empty()) committed_[key] = action.offset;
-      return;
+      if (action.error.empty() || !actor.has_polled) seek(actor, place, commit->offset);
+      if (action.error.empty()) committed_[{text_at(commit->call, "group"), place}] = commit->offset;
     }
+    tell(actor, "commit", {}, action.error);
+    actor.has_polled = false;
+  }
+  void write_offset(const Action& action) {
+    if (is_idle(action) && !leading_offsets_.contains(&action) && repeats_commit(action)) return;
+    const std::pair key(text_at(action.call, "group"), action.place);
+    Actor& actor = actor_for(action);
     json::object call{{"group", key.first}, {"offset", action.offset}};
     put_place(call, action.place);
     tell(actor, "send_offset", std::move(call), action.error);
@@ -515,6 +605,9 @@ class StepWriter {
   const Transcript& transcript_;
   Timing timing_;
   Conversion out_;
+  std::set<std::size_t> wide_readers_ = wide_readers(transcript_.actions);
+  const Action* next_ = nullptr;  // It follows the action that is being written.
+  std::map<Place, const Action*> gathered_;
   TimeNs now_ns_ = 0;
   std::optional<TimeNs> written_ns_;  // The steps so far reach this time of the recording.
   bool is_cluster_busy_ = false;

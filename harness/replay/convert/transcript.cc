@@ -23,6 +23,7 @@
 #include "sim/cluster/subscriptions.h"
 #include "sim/config/catalog.h"
 #include "sim/controller/names.h"
+#include "sim/network/events.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -32,6 +33,9 @@ class DraftObserver final : public Observer {
   explicit DraftObserver(Draft& draft) : draft_(draft) {}
 
   void on_operation_end(const events::OperationEnd& end) override { draft_.on_operation_end(end.operation); }
+  void on_connection_end(const events::ConnectionEnd& end) override {
+    draft_.on_connection_end(end.connection);
+  }
   void on_log_restored(const events::LogRestored& event) override {
     draft_.on_restored({event.leader.identity().topic, event.leader.identity().index},
                        event.leader.log_end_offset());
@@ -176,12 +180,10 @@ void read_troubled_partitions(cluster::Cluster& cluster, Transcript& out) {
 void read_final_state(SimulatedCluster& simulated, Transcript& out) {
   read_troubled_partitions(simulated.cluster(), out);
   for (const std::string& group : simulated.cluster().groups()) {
-    const json::object state = cluster::parse_answer(
-        simulated.query(json::serialize(json::object{{"get", "group"}, {"group", group}})));
-    for (const json::value& one : items(member(state, "offsets"))) {
-      out.offsets[group][{text_at(one, "topic"), number_at<std::int32_t>(one, "partition")}] =
-          number_at(one, "offset");
-    }
+    const std::optional<cluster::GroupView> view = simulated.cluster().group(group);
+    if (!view) continue;
+    for (const cluster::GroupView::Offset& one : view->offsets)
+      out.offsets[group][{one.topic, one.partition}] = one.offset;
   }
   const controller::ImagePtr image = simulated.cluster().image();
   if (image == nullptr) {

@@ -84,8 +84,9 @@ struct Action {
   bool is_background = false;       // The next action began before this command had its response.
   std::optional<Detail> held_by{};  // With that detail, a rule holds this action while others go on.
   bool is_retried = false;          // It was held and never confirmed, and its client has sent it again.
-  bool stays_whole = false;         // With `whole_batches`, this send of several keys is one step.
-  bool adds_hold = false;           // It adds a rule that holds a step of the cluster.
+  bool is_abandoned = false;  // The fault before this send strikes it, and its client does not try again.
+  bool stays_whole = false;   // With `whole_batches`, this send of several keys is one step.
+  bool adds_hold = false;     // It adds a rule that holds a step of the cluster.
   std::optional<Detail> needs{};
   std::optional<Detail> unless{};  // That detail brings this action about by itself.
   bool is_inferred = false;        // It was no command, but stands for the effect of real clients' requests.
@@ -103,10 +104,12 @@ struct Transcript {
   std::vector<Client> clients;
   std::list<Action> actions;
   std::vector<Action> last_disconnections;  // Those at the very end, which `actions` lacks.
-  std::vector<std::string> details;         // Each sentence says what a scenario without that detail lacks.
-  std::set<std::string> notes;              // Each sentence names something that no scenario can express.
-  std::set<std::string> untranslated;       // Each names something that only raw steps can express.
-  FiredFaults faults;                       // Those that need a rule, because no step expresses them.
+  // By the fault that has struck each, the sends that were neither stored nor refused. `actions` lacks them.
+  std::map<Detail, Action> abandoned_sends;
+  std::vector<std::string> details;    // Each sentence says what a scenario without that detail lacks.
+  std::set<std::string> notes;         // Each sentence names something that no scenario can express.
+  std::set<std::string> untranslated;  // Each names something that only raw steps can express.
+  FiredFaults faults;                  // Those that need a rule, because no step expresses them.
   std::optional<Detail> consumer_schemas;
   std::optional<Detail> whole_batches;  // Without it, a batch is split where its keys change.
   bool has_real_clients = false;

@@ -49,7 +49,7 @@ struct Exchange {
   std::uint64_t step = 0;                // The broker has read it then, and in this step of the kernel.
   std::optional<Moment> before_pause{};  // It is set if the request has waited for the end of that pause.
   bool meets_pause = false;  // Some broker was paused, which a search for the addressee might ask.
-  bool is_idle = false;      // This Fetch has waited through a pause, and has got nothing.
+  bool is_idle = false;      // It is a Fetch that got nothing through a pause, or a repeat in idle time.
   bool is_struck = false;
   bool meets_fence = false;     // This write has reached a former leader, which the storage has fenced.
   bool is_plain_write = false;  // A simulated producer without transactions can stand in for it.
@@ -90,7 +90,8 @@ struct Wire {
   std::vector<TopicId> topic_ids;
   std::vector<Expiry> expiries;
   std::vector<Jump> jumps;
-  std::set<std::string> notes;  // Each sentence names something that raw steps leave out too.
+  std::vector<TimeNs> timeouts_ns;  // A group has removed a member for its silence at each.
+  std::set<std::string> notes;      // Each sentence names something that raw steps leave out too.
 };
 
 }  // namespace wt::harness::convert

@@ -203,6 +203,11 @@ void WireTap::on_kafka_response(const events::KafkaResponse& event) {
   connections_.at(connection).open.clear();
 }
 
+void WireTap::on_group_change(const events::GroupChange& change) {
+  if (change.kind == events::GroupChange::Kind::timed_out)
+    wire_.timeouts_ns.push_back(draft_.cluster().kernel().now());
+}
+
 void WireTap::follow_jumps(const Entry& input) {
   const TimeNs now_ns = draft_.cluster().kernel().now();
   if (input.kind == EntryKind::jump_ended && !wire_.jumps.empty())

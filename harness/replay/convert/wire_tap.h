@@ -27,6 +27,7 @@ class WireTap final : public Observer {
   void on_kafka_response(const events::KafkaResponse& event) override;
   void on_pulsar_arrival(const events::PulsarArrival& event) override;
   void on_pulsar_response(const events::PulsarResponse& event) override;
+  void on_group_change(const events::GroupChange& change) override;
   void on_append(const events::Append& event) override;
   void on_fault_hit(const events::FaultHit& event) override;
   void on_connection_end(const events::ConnectionEnd& end) override;

@@ -629,7 +629,7 @@ class Player {
   std::ptrdiff_t disrupted_end_ = 0;  // The steps before this position may fail.
   bool is_derailed_ = false;          // One of them has.
   Played played_;
-  SavedValues saved_;
+  SavedValues saved_{scenario_.steps};
   std::vector<Armed> rules_;
   std::set<std::string> refused_rules_;  // by the names of their steps
   std::vector<RuleId> holding_rules_;    // They hold an operation in one partition.

@@ -1,22 +1,45 @@
 #include "harness/replay/scenario/saved_values.h"
 
-#include <absl/strings/str_replace.h>
+#include <algorithm>
 
 namespace wt::harness::scenario {
 namespace {
 
-std::string placeholder_of(const std::string& name) {
-  return "${" + name + "}";
+// One or more dollar signs and a name in braces, with a quote or an end of the text on either side.
+struct Mention {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  bool is_escaped = false;
+  std::string name;
+};
+
+std::vector<Mention> mentions_in(std::string_view text) {
+  std::vector<Mention> mentions;
+  for (std::size_t at = text.find('$'); at != std::string_view::npos; at = text.find('$', at + 1)) {
+    if (at > 0 && text[at - 1] != '"') continue;
+    const std::size_t opening = text.find_first_not_of('$', at);
+    if (opening == std::string_view::npos || text[opening] != '{') continue;
+    const std::size_t closing = text.find_first_of("}\"", opening);
+    if (closing == std::string_view::npos || text[closing] != '}') continue;
+    if (closing + 1 < text.size() && text[closing + 1] != '"') continue;
+    mentions.push_back(
+        {at, closing + 1, opening > at + 1, std::string(text.substr(opening + 1, closing - opening - 1))});
+  }
+  return mentions;
 }
 
-void add_names(std::string_view text, std::set<std::string>& names) {
-  const std::string enclosed = "\"" + std::string(text) + "\"";
-  constexpr std::string_view kOpening = "\"${";
-  for (std::size_t at = enclosed.find(kOpening); at != std::string::npos; at = enclosed.find(kOpening, at)) {
-    at += kOpening.size();
-    const std::size_t end = enclosed.find_first_of("}\"", at);
-    if (end != std::string::npos && enclosed.compare(end, 2, "}\"") == 0)
-      names.insert(enclosed.substr(at, end - at));
+bool saves_something(const std::vector<Step>& steps) {
+  return std::ranges::any_of(steps, [](const Step& step) { return !step.save.empty(); });
+}
+
+void escape_others(cluster::json::object& fields, const std::set<std::string>& saved) {
+  for (auto& field : fields) {
+    cluster::json::string* const text = field.value().if_string();
+    if (text == nullptr) continue;
+    std::size_t added = 0;
+    for (const Mention& mention : mentions_in(cluster::view(*text))) {
+      if (mention.is_escaped || !saved.contains(mention.name)) text->insert(mention.begin + added++, "$");
+    }
   }
 }
 
@@ -25,7 +48,10 @@ void add_names(std::string_view text, std::set<std::string>& names) {
 std::set<std::string> names_in(const cluster::json::object& fields) {
   std::set<std::string> names;
   for (const auto& field : fields) {
-    if (field.value().is_string()) add_names(cluster::view(field.value().get_string()), names);
+    if (!field.value().is_string()) continue;
+    for (const Mention& mention : mentions_in(cluster::view(field.value().get_string()))) {
+      if (!mention.is_escaped) names.insert(mention.name);
+    }
   }
   return names;
 }
@@ -48,6 +74,18 @@ std::string declare_names(const Step& step, std::set<std::string>& saved) {
   return step.expect ? first_unknown(*step.expect) : "";
 }
 
+void escape_unsaved_names(std::vector<Step>& steps) {
+  if (!saves_something(steps)) return;
+  std::set<std::string> saved;
+  for (Step& step : steps) {
+    escape_others(step.call, saved);
+    for (const auto& [name, pointer] : step.save) saved.insert(name);
+    if (step.expect) escape_others(*step.expect, saved);
+  }
+}
+
+SavedValues::SavedValues(const std::vector<Step>& steps) : has_escapes_(saves_something(steps)) {}
+
 std::string SavedValues::take(const Step& step, const cluster::json::object& result) {
   if (step.save.empty()) return "";
   const cluster::json::value whole = result;
@@ -61,20 +99,31 @@ std::string SavedValues::take(const Step& step, const cluster::json::object& res
 }
 
 void SavedValues::fill(cluster::json::object& fields) const {
-  if (values_.empty()) return;
-  for (const std::string& name : names_in(fields)) {
-    const auto saved = values_.find(name);
-    if (saved == values_.end()) continue;
-    const std::string placeholder = placeholder_of(name);
-    for (auto& field : fields) {
-      if (!field.value().is_string()) continue;
-      const std::string text(cluster::view(field.value().get_string()));
-      if (text == placeholder) {
-        field.value() = saved->second;
-      } else {
-        field.value() =
-            absl::StrReplaceAll(text, {{"\"" + placeholder + "\"", cluster::json::serialize(saved->second)}});
+  if (values_.empty() && !has_escapes_) return;
+  for (auto& field : fields) {
+    if (!field.value().is_string()) continue;
+    const std::string_view text = cluster::view(field.value().get_string());
+    std::string filled;
+    std::size_t copied = 0;  // `filled` stands for so much of the text.
+    const cluster::json::value* whole = nullptr;
+    for (const Mention& mention : mentions_in(text)) {
+      const auto saved = mention.is_escaped ? values_.end() : values_.find(mention.name);
+      if (mention.is_escaped && has_escapes_) {
+        filled += text.substr(copied, mention.begin - copied);
+        copied = mention.begin + 1;
+      } else if (saved != values_.end() && mention.end - mention.begin == text.size()) {
+        whole = &saved->second;
+      } else if (saved != values_.end() && mention.begin > copied && mention.end < text.size()) {
+        // The value brings its own quotes, if it needs any.
+        filled += text.substr(copied, mention.begin - 1 - copied);
+        filled += cluster::json::serialize(saved->second);
+        copied = mention.end + 1;
       }
+    }
+    if (whole != nullptr) {
+      field.value() = *whole;
+    } else if (copied > 0) {
+      field.value() = filled.append(text.substr(copied));
     }
   }
 }
