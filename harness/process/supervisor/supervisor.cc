@@ -337,7 +337,7 @@ void Supervisor::end(Instance& instance, const std::string& reason) {
 
 // An abort is how C++ ends after an uncaught exception.
 void Supervisor::note_own_end(const Instance& instance, const ShimEnded& end, const std::string& child) {
-  const std::string subject = end.is_first_process != 0 ? "" : "has a child process, " + child + ", that ";
+  const std::string subject = child.empty() ? "" : "has a child process, " + child + ", that ";
   if (instance.service->spec.terminal != nullptr) return note_end_in_test(instance, end, subject);
   judge_end(end, subject, last_words(instance));
   if (WIFSIGNALED(end.status) && WTERMSIG(end.status) == SIGABRT && end.cause == cause_own)

@@ -46,13 +46,36 @@ void note_death(Instance& instance, const ShimEnded& end) {
     instance.has_died_of_sigterm = true;
 }
 
+// A shell exits with the code of its last command, or with 128 and the signal that has ended that.
+bool passes_on(const ShimEnded& shell, const ShimEnded& command) {
+  const int code = WIFSIGNALED(command.status) ? 128 + WTERMSIG(command.status) : WEXITSTATUS(command.status);
+  return shell.is_first_process != 0 && WIFEXITED(shell.status) && WEXITSTATUS(shell.status) == code;
+}
+
 }  // namespace
 
 void Supervisor::take_turn(Instance& instance) {
+  // The end of a process below a shell is the service's own if the shell does nothing but pass it on.
+  std::optional<Message> command_end;
+  const auto judge_command = [&](const ShimEnded* next) {
+    const std::optional<Message> held = std::exchange(command_end, std::nullopt);
+    if (!held) return;
+    const ShimEnded& ended = *held->as<ShimEnded>();
+    note_own_end(instance, ended, next != nullptr && passes_on(*next, ended) ? "" : printable(held->payload));
+  };
+  const auto take = [&](const Message& message) {
+    const auto* const ended = message.as<ShimEnded>();
+    if (ended != nullptr || message.as<ShimExec>() != nullptr) judge_command(ended);
+    if (ended == nullptr || ended->is_first_process != 0 ||
+        instance.program.traits.runtime != runtime_shell || instance.service->spec.terminal != nullptr)
+      return handle(instance, message);
+    note_death(instance, *ended);
+    command_end = message;
+  };
   if (instance.parent) OneProcessor::bring(instance.pid, instance.processor);
   instance.got_records = false;
   if (!std::exchange(instance.has_begun, true)) {
-    for (const Message& message : instance.snapshot->prologue()) handle(instance, message);
+    for (const Message& message : instance.snapshot->prologue()) take(message);
   } else if (instance.held_connect) {
     instance.is_stalled = false;
     connect_test(instance, instance.held_connect->port);
@@ -77,6 +100,7 @@ void Supervisor::take_turn(Instance& instance) {
   }
   while (instance.pid != 0 && !instance.is_stalled) {
     const std::optional<Message> message = instance.channel.receive();
+    if (!message) judge_command(nullptr);
     if (!message) return end(instance, "");
     // These depend on real paths.
     if (message->as<ShimExec>() == nullptr && message->as<ShimClaim>() == nullptr &&
@@ -86,13 +110,15 @@ void Supervisor::take_turn(Instance& instance) {
     }
     const auto* const idle = message->as<ShimIdle>();
     if (const auto* const ahead = message->as<ShimAhead>(); idle != nullptr || ahead != nullptr) {
+      judge_command(nullptr);
       instance.is_ahead = ahead != nullptr;
       instance.due_ns = instance.is_ahead ? ahead->time_ns : idle->due_ns;
       if (instance.got_records) after_effect(instance, faults::Effect::delivery, "receiving records");
       return;
     }
-    handle(instance, *message);
+    take(*message);
   }
+  judge_command(nullptr);
 }
 
 // A fault rule may have killed the instance while the cluster took its request.

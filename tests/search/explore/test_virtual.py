@@ -47,6 +47,14 @@ class Virtual(unittest.TestCase):
         self.assertEqual(*(text[text.index("CHECK-DIFFERS"):text.index("Repeat:")] for text in (report, again)))
         subprocess.run([PROGRAM, "replay", "found/check-differs.wtj"], cwd=self.folder, check=True, capture_output=True)
 
+    def test_only_a_crash_that_the_shell_survives_is_that_of_a_child(self):
+        crash = python("-c", "import ctypes; ctypes.string_at(0)")
+        for script, is_of_child in ((crash, False), (f"cd . && {crash}", False), (f"{crash}; sleep 9", True)):
+            with self.subTest(script):
+                report = " ".join(self.explore("--load", "input=values", "--service", script, code=4).split())
+                self.assertIn("ended with SIGSEGV", report)
+                self.assertEqual("child process" in report, is_of_child)
+
     def test_several_services_share_a_folder_and_shards_share_the_faults(self):
         faults = {"kill after Produce greetings by rdkafka #1": "redelivered",
                   "effects.archive: crash before write to archive #2": "passed",
