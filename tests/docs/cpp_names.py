@@ -61,7 +61,7 @@ class Reference(unittest.TestCase):
                  for name in public_names(node)}
         names.update(name for header in HEADERS
                      for name in re.findall(r"(?m)^#define (WAVETANK_\w+)", header.read_text(encoding="utf-8")))
-        self.assertLess({"Cluster::tls_ca_file", "Clock::frozen", "sim::Run::Record::key", "api::Client::reset",
+        self.assertLess({"Cluster::tls_ca_file", "Clock::frozen", "sim::Campaign::explain", "api::Client::reset",
                          "GoogleTestTimeline", "wt_free", "WAVETANK_SCENARIOS"}, names)
         self.assertEqual([], sorted(name for name in names - entries("*.html") if not WITHOUT_ENTRY.fullmatch(name)))
 
