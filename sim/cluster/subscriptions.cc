@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "sim/cluster/named_subscription.h"
 #include "sim/cluster/topic_names.h"
 #include "sim/pulsar/topics/topics.h"
 #include "sim/stream/keys.h"

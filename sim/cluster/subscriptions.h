@@ -39,5 +39,8 @@ std::optional<std::vector<SubscriptionView>> subscriptions_of(Cluster& cluster, 
 // The same by name alone, with all partitions of the topic taken together: `partition` and `next_unacked` are
 // -1.
 std::vector<SubscriptionView> taken_together(const std::vector<SubscriptionView>& of_partitions);
+// Returns what subscriptions_of() has for one name, at a cost that does not grow with the others.
+std::optional<std::vector<SubscriptionView>> subscriptions_named(Cluster& cluster, std::string_view topic,
+                                                                 const std::string& name);
 
 }  // namespace wt::cluster

@@ -1,6 +1,6 @@
 // The queries for Pulsar's subscriptions.
+#include "sim/cluster/subscriptions.h"
 #include "sim/cluster/commands/states.h"
-#include "sim/cluster/named_subscription.h"
 #include "sim/cluster/whole_lists.h"
 #include "sim/controller/names.h"
 
