@@ -381,7 +381,7 @@ void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
                 const std::map<std::string, std::uint64_t>& runs_by_gap) {
   if (runs_by_gap.empty()) return;
   if (judged_in_part > 0) {
-    std::printf("%llu of %s passed, but %s judged only in part, because an anomaly was excused.\n",
+    std::printf("%llu of %s passed, but %s judged only in part, because an anomaly was allowed.\n",
                 static_cast<unsigned long long>(judged_in_part),
                 counted(static_cast<std::int64_t>(runs), "run").c_str(),
                 judged_in_part == 1 ? "was" : "were");

@@ -166,7 +166,7 @@ class OutagePlanner {
     if (run && run->has_usual_result) flowing_ = std::make_shared<Catalogue>(std::move(run->catalogue));
     if (!flowing_ && !is_cut_short_)
       state_.summary.unseen.emplace_back(
-          "No fault strikes while the input flows, because the result differs without faults when the "
+          "No fault is injected while the input flows, because the result differs without faults when the "
           "records "
           "arrive one by one.");
   }

@@ -1564,7 +1564,7 @@ struct GetDeliveriesRequest {
   std::optional<std::string> reader{};
   // Only this topic.
   std::optional<std::string> topic{};
-  // Whether an account that lacks older entries is returned, instead of an error. The default is false.
+  // Whether a list that lacks older entries is returned, instead of an error. The default is false.
   std::optional<bool> partial{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -3421,7 +3421,7 @@ struct DeliveryAccount {
   std::vector<ReaderState> readers{};
   // For each reader and topic, at most one example of a key that went to several consumers or partitions.
   std::vector<SplitKey> split_keys{};
-  // With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.
+  // With `partial`, how many entries of any reader were dropped, because at most 10,000 are kept.
   std::int64_t dropped{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {

@@ -1006,7 +1006,7 @@ export interface GetDeliveriesRequest {
   reader?: string;
   /** Only this topic. */
   topic?: string;
-  /** Whether an account that lacks older entries is returned, instead of an error. The default is false. */
+  /** Whether a list that lacks older entries is returned, instead of an error. The default is false. */
   partial?: boolean;
 }
 
@@ -2311,7 +2311,7 @@ export interface DeliveryAccount {
   readers: Array<ReaderState>;
   /** For each reader and topic, at most one example of a key that went to several consumers or partitions. */
   split_keys: Array<SplitKey>;
-  /** With `partial`, how many entries of any reader were dropped, because the account keeps 10,000. */
+  /** With `partial`, how many entries of any reader were dropped, because at most 10,000 are kept. */
   dropped: number;
 }
 
@@ -2543,7 +2543,7 @@ export interface LiveView {
   links: Array<CutLink>;
   /** What is wrong with the cluster. It is empty for a healthy one. */
   diagnosis: Array<Trouble>;
-  /** The account of deliveries as the page shows it, in words that may change between releases. */
+  /** The deliveries as the page shows them, in words that may change between releases. */
   deliveries: Array<string>;
 }
 

@@ -85,7 +85,7 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
   app.add_flag("--pairs", out.settings.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
   app.add_flag("--every-occurrence", out.settings.every_occurrence,
-               "Try each fault at every request that it can strike, and not only at a few")
+               "Try each fault at every request to which it applies, and not only at a few")
       ->excludes(only);
   app.add_flag("--list", out.settings.lists_only, "Print the roles, the limits and the faults, and try none");
   add_repeatable(app, "--without", out.settings.without, "PATTERN",

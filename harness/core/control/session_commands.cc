@@ -153,7 +153,7 @@ struct LiveView : commands::Overview {
     table.field("links", links, "The links that are blocked or clogged.");
     table.field("diagnosis", diagnosis, "What is wrong with the cluster. It is empty for a healthy one.");
     table.field("deliveries", deliveries,
-                "The account of deliveries as the page shows it, in words that may change between releases.");
+                "The deliveries as the page shows them, in words that may change between releases.");
   }
 };
 

@@ -1962,7 +1962,7 @@ type GetDeliveriesRequest struct {
 	// Only this topic.
 	Topic *string `json:"topic,omitempty"`
 
-	// Whether an account that lacks older entries is returned, instead of an error. The default is false.
+	// Whether a list that lacks older entries is returned, instead of an error. The default is false.
 	Partial bool `json:"partial,omitempty"`
 }
 
@@ -3619,7 +3619,7 @@ type DeliveryAccount struct {
 	// For each reader and topic, at most one example of a key that went to several consumers or partitions.
 	SplitKeys []SplitKey `json:"split_keys"`
 
-	// With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.
+	// With `partial`, how many entries of any reader were dropped, because at most 10,000 are kept.
 	Dropped int64 `json:"dropped"`
 }
 
@@ -3919,7 +3919,7 @@ type LiveView struct {
 	// What is wrong with the cluster. It is empty for a healthy one.
 	Diagnosis []Trouble `json:"diagnosis"`
 
-	// The account of deliveries as the page shows it, in words that may change between releases.
+	// The deliveries as the page shows them, in words that may change between releases.
 	Deliveries []string `json:"deliveries"`
 }
 

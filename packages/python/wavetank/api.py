@@ -1276,7 +1276,7 @@ class DeliveryAccount(TypedDict):
     readers: list[ReaderState]
     # For each reader and topic, at most one example of a key that went to several consumers or partitions.
     split_keys: list[SplitKey]
-    # With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.
+    # With `partial`, how many entries of any reader were dropped, because at most 10,000 are kept.
     dropped: int
 
 
@@ -1502,7 +1502,7 @@ class LiveView(TypedDict):
     links: list[CutLink]
     # What is wrong with the cluster. It is empty for a healthy one.
     diagnosis: list[Trouble]
-    # The account of deliveries as the page shows it, in words that may change between releases.
+    # The deliveries as the page shows them, in words that may change between releases.
     deliveries: list[str]
 
 
@@ -3591,8 +3591,8 @@ class Api:
 
         :param reader: Only this group, subscription or lone consumer.
         :param topic: Only this topic.
-        :param partial: Whether an account that lacks older entries is returned, instead of an error. The
-        default is false.
+        :param partial: Whether a list that lacks older entries is returned, instead of an error. The default
+        is false.
         """
         fields: dict[str, Any] = {
             "reader": reader,

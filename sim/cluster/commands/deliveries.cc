@@ -23,7 +23,7 @@ struct DeliveriesRequest {
     table.field("reader", reader, "Only this group, subscription or lone consumer.");
     table.field("topic", topic, "Only this topic.");
     table.field("partial", partial,
-                "Whether an account that lacks older entries is returned, instead of an error.");
+                "Whether a list that lacks older entries is returned, instead of an error.");
   }
 };
 
@@ -132,7 +132,7 @@ struct DeliveryAccount {
         .in_scenarios("split_key", "SplitKey");
     table.field(
         "dropped", dropped,
-        "With `partial`, how many entries of any reader were dropped, because the account keeps 10,000.");
+        "With `partial`, how many entries of any reader were dropped, because at most 10,000 are kept.");
   }
 };
 
@@ -168,8 +168,9 @@ Result<DeliveryAccount> get_deliveries(const Context& context, const DeliveriesR
     if (!named.ok()) return no_whole_list(named);
   }
   if (account.dropped > 0 && !request.partial)
-    return Failure{"incomplete",
-                   "The account has reached its limit, and lacks older entries. Reset the cluster earlier."};
+    return Failure{
+        "incomplete",
+        "The list of deliveries has reached its limit, and lacks older entries. Reset the cluster earlier."};
   DeliveryAccount out;
   out.dropped = account.dropped;
   for (deliveries::Reading& reading : account.readings)

@@ -169,7 +169,7 @@ class Input(Search):
     def test_a_batch_job_gets_no_flowing_input_and_no_proof(self):
         report = self.explore("job", "--list")
         self.assertNotIn("flowing input:", report)
-        for words in ("No fault strikes while the input flows", "No run proves", "more than 4 records"):
+        for words in ("No fault is injected while the input flows", "No run proves", "more than 4 records"):
             self.assertIn(words, report)
         self.assert_survives("job", [f"outage: retriable error to {WRITE} #2"])
 

@@ -2789,7 +2789,7 @@ public final class Api {
       return this;
     }
 
-    /** Whether an account that lacks older entries is returned, instead of an error. The default is false. */
+    /** Whether a list that lacks older entries is returned, instead of an error. The default is false. */
     public GetDeliveriesRequest partial(boolean partial) {
       set("partial", partial);
       return this;
@@ -5887,9 +5887,7 @@ public final class Api {
       return get("split_keys", listOf(SplitKey::new));
     }
 
-    /**
-     * With {@code partial}, how many entries of any reader were dropped, because the account keeps 10,000.
-     */
+    /** With {@code partial}, how many entries of any reader were dropped, because at most 10,000 are kept. */
     public long dropped() {
       return get("dropped", ApiObject::asLong);
     }
@@ -6439,7 +6437,7 @@ public final class Api {
       return get("diagnosis", listOf(Trouble::new));
     }
 
-    /** The account of deliveries as the page shows it, in words that may change between releases. */
+    /** The deliveries as the page shows them, in words that may change between releases. */
     public List<String> deliveries() {
       return get("deliveries", listOf(ApiObject::asString));
     }
