@@ -160,13 +160,13 @@ class DeviationFinder {
     // A result that varies without faults, as that of a poll does, shows nothing.
     if (!usual->results.contains(event.result) && (usual->results.size() == 1 || event.failed)) {
       const std::string& result = out_.usual[usual->first].result;
-      if (!event.failed && event.kind == RunEvent::Kind::step && event.result != "no response")
+      if (!event.failed && event.kind == RunEvent::Kind::step && !event.awaits_response)
         out_.with_other_result.insert(event.name);
       return (event.failed || result.empty() ? "success" : result) + " without faults";
     }
     if (event.effects > 0 && count > usual->effects && !usual->goes_on_when_idle) return "it is done again";
     if (verdict_.kind == VerdictKind::reordered && event.effects > 0 &&
-        event.name.ends_with(" " + verdict_.topic) &&
+        std::ranges::count(event.topics, verdict_.topic) > 0 &&
         out_.concerns[index] == Deviation::Concern::affected_record)
       return "it overtakes a record";
     const Usual* const before = previous == nullptr ? nullptr : usual_at(key_of(*previous));

@@ -64,8 +64,10 @@ KnownFindings::KnownFindings(Summary earlier) : earlier_(std::move(earlier)) {
 bool KnownFindings::is_earlier_step(const std::string& name) const {
   return std::ranges::any_of(earlier_.outcomes, [&name](const Outcome& one) {
     const Signature& signature = one.signature;
-    return one.fault.find(" " + name + " ") != std::string::npos ||
-           std::ranges::count(signature.lacking, name) > 0 ||
+    const auto hits_it = [&name](const NamedFault& fault) {
+      return std::ranges::count(fault.steps, name) > 0;
+    };
+    return std::ranges::any_of(one.faults, hits_it) || std::ranges::count(signature.lacking, name) > 0 ||
            std::ranges::count(signature.repeated, name) > 0 ||
            std::ranges::count(signature.with_other_result, name) > 0;
   });

@@ -1,5 +1,6 @@
 #include "harness/search/outcome.h"
 
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 
 #include <algorithm>
@@ -36,12 +37,31 @@ Kind kind_in_name(const std::string& name) {
   return found;
 }
 
+// A name does not show where its step begins and ends, so any few words between its first and its last may be
+// it.
+std::vector<std::string> steps_in_name(const std::string& name) {
+  constexpr std::ptrdiff_t kMostWords = 6;
+  const std::vector<std::string> words = absl::StrSplit(name, ' ');
+  std::vector<std::string> steps;
+  for (auto first = words.begin() + 1; first < words.end(); ++first) {
+    for (auto end = first + 1; end < words.end() && end - first <= kMostWords; ++end)
+      steps.push_back(absl::StrJoin(first, end, " "));
+  }
+  return steps;
+}
+
+std::string step_of(const Fault& fault) {
+  if (!fault.site.api.empty())
+    return fault.site.topic.empty() ? fault.site.api : fault.site.api + " " + fault.site.topic;
+  return fault.moment.steps.empty() ? fault.moment.what : fault.moment.steps.front();
+}
+
 // The results of 0.9.0 and before have only the name of each trial.
 void derive_faults(Outcome& outcome) {
   outcome.has_flowing_input = outcome.fault.starts_with(kFlowingPrefix);
   const std::string list = outcome.fault.substr(outcome.has_flowing_input ? kFlowingPrefix.size() : 0);
   for (const std::string& name : std::vector<std::string>(absl::StrSplit(list, " + ", absl::SkipEmpty())))
-    outcome.faults.push_back({kind_in_name(name), name, stem_of_name(name)});
+    outcome.faults.push_back({kind_in_name(name), name, stem_of_name(name), steps_in_name(name)});
 }
 
 void read_faults(const json::value& value, Outcome& outcome) {
@@ -51,7 +71,8 @@ void read_faults(const json::value& value, Outcome& outcome) {
     const std::string kind = text_at(one, "kind");
     const auto row = std::ranges::find(faults::kKinds, kind, &faults::KindRow::name);
     outcome.faults.push_back(
-        {row == faults::kKinds.end() ? Kind::own : row->kind, text_at(one, "name"), text_at(one, "stem")});
+        {row == faults::kKinds.end() ? Kind::own : row->kind, text_at(one, "name"), text_at(one, "stem"),
+         member(one, "steps").is_array() ? texts_at(one, "steps") : steps_in_name(text_at(one, "name"))});
   }
 }
 
@@ -60,7 +81,8 @@ json::array written_faults(const Outcome& outcome) {
   for (const NamedFault& fault : outcome.faults)
     all.emplace_back(json::object{{"kind", std::string(faults::row_of(fault.kind).name)},
                                   {"name", as_utf8(fault.name)},
-                                  {"stem", as_utf8(fault.stem)}});
+                                  {"stem", as_utf8(fault.stem)},
+                                  {"steps", to_array(fault.steps)}});
   return all;
 }
 
@@ -70,7 +92,8 @@ void name_after(const Trial& trial, Outcome& outcome) {
   outcome.fault = trial.name();
   outcome.has_flowing_input = trial.has_flowing_input;
   outcome.faults.clear();
-  for (const Fault& fault : trial.faults) outcome.faults.push_back({fault.kind, fault.name(), fault.stem});
+  for (const Fault& fault : trial.faults)
+    outcome.faults.push_back({fault.kind, fault.name(), fault.stem, {step_of(fault)}});
 }
 
 std::string stem_of(const Outcome& outcome) {

@@ -34,7 +34,8 @@ struct Signature {
 struct NamedFault {
   Kind kind = Kind::own;
   std::string name{};
-  std::string stem{};  // It is the name without the number.
+  std::string stem{};                // It is the name without the number.
+  std::vector<std::string> steps{};  // It hits the step that has one of these names.
 };
 
 struct Outcome {

@@ -16,20 +16,23 @@ std::map<std::string, std::string> families_of(const RunTimeline& timeline) {
   constexpr std::size_t kMostFromInput = 4;
   constexpr std::size_t kMostSiblings = 32;
   std::set<std::string> input;
-  std::map<std::string, std::string> families;
+  std::map<std::string, const RunEvent*> steps;  // by name
   for (const RunEvent& event : timeline) {
     if (event.kind == RunEvent::Kind::delivery) input.merge(words_in(event.data));
-    if (is_work_step(event)) families[event.name] = event.name;
+    if (is_work_step(event)) steps[event.name] = &event;
   }
   std::map<std::pair<std::string, bool>, std::vector<std::string>> siblings;
-  for (const auto& [name, family] : families) {
-    for (std::size_t at = name.find(' '); at < name.size();) {
-      const std::size_t end = std::min(name.size(), name.find_first_of("/:", at + 1));
+  std::map<std::string, std::string> families;
+  for (const auto& [name, step] : steps) {
+    families[name] = name;
+    const std::string& path = step->object;
+    for (std::size_t at = 0; !path.empty() && at <= path.size();) {
+      const std::size_t end = std::min(path.size(), path.find_first_of("/:", at));
       const bool is_input =
-          std::ranges::any_of(words_in(name.substr(at, end - at)),
+          std::ranges::any_of(words_in(path.substr(at, end - at)),
                               [&input](const std::string& word) { return input.contains(word); });
-      siblings[{name.substr(0, at + 1) + "#" + name.substr(end), is_input}].push_back(name);
-      at = end;
+      siblings[{step->verb + " " + path.substr(0, at) + "#" + path.substr(end), is_input}].push_back(name);
+      at = end + 1;
     }
   }
   for (const auto& [pattern, names] : siblings) {
@@ -48,7 +51,7 @@ struct EventForm {
 // the transaction's first statement, and how often the service has made it for the same input before.
 std::vector<EventForm> forms_of(const RunTimeline& timeline) {
   constexpr std::uint64_t kMostRepeats = 3;
-  const auto has_object = [](const RunEvent& event) { return event.name.find(' ') != std::string::npos; };
+  const auto has_object = [](const RunEvent& event) { return !event.object.empty(); };
   std::map<std::size_t, std::uint64_t> of_transactions;
   for (const RunEvent& event : timeline) {
     if (event.transaction != 0 && has_object(event))

@@ -126,7 +126,7 @@ class TimelineMaker {
       RunEvent& event = add(RunEvent::Kind::delivery,
                             delivery.time_ns + (history_.events ? process::kLinkLatency_ns : 0), request);
       event.topics = {topic};
-      event.name = "receives " + topic;
+      event.set_name("receives", topic);
       event.text = absl::StrCat(event.name, "-", partition, " at ", offset);
       if (!received.emplace(event.service, delivery.at).second) event.result = "again";
       const auto& stored = stored_[{topic, partition}];
@@ -141,7 +141,7 @@ class TimelineMaker {
   void add_process_events() {
     std::set<std::size_t> committed;
     for (const RunEvent& event : *history_.events) {
-      if (event.has_arrived && event.name == "COMMIT" && !event.failed) committed.insert(event.transaction);
+      if (event.has_arrived && event.verb == "COMMIT" && !event.failed) committed.insert(event.transaction);
     }
     for (const RunEvent& event : *history_.events) {
       events_.push_back(event);
@@ -162,7 +162,7 @@ class TimelineMaker {
       RunEvent& event = add(RunEvent::Kind::request, request.time_ns, request);
       event.api = request.api;
       event.topics = request.topics;
-      event.name = request.api + (request.topics.empty() ? "" : " " + absl::StrJoin(request.topics, ", "));
+      event.set_name(request.api, absl::StrJoin(request.topics, ", "));
       event.text = event.name + request.details;
       event.result = request.handled ? request.error : "not handled";
       event.failed = !event.result.empty();
@@ -236,8 +236,7 @@ std::string action_text(const RunEvent& event, bool is_brief) {
 std::string result_text(const RunEvent& event) {
   if (event.connection == 0 || event.failed) return event.result;
   if (event.writes && event.commits) return event.result + ", committed";
-  if (event.writes && event.effects == 0 && !event.name.starts_with("SELECT"))
-    return event.result + ", never committed";
+  if (event.writes && event.effects == 0 && event.verb != "SELECT") return event.result + ", never committed";
   return event.result == "ok" ? "" : event.result;
 }
 

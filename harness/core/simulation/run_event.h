@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/kernel/time.h"
@@ -47,13 +48,22 @@ struct RunEvent {
   int effects = 0;  // the rows or records that have become final
   bool failed = false;
   bool is_poll = false;
+  bool awaits_response = false;       // The step has been sent, and nothing has become of it yet.
   bool is_sought = false;             // The instance has looked for this file before it changes it.
   bool has_arrived = false;           // A fault may have taken the step's response, but not the step.
   std::string fault{};                // "crash before this"
   std::string remark{};               // "without faults: 0 rows"
   std::string api{};                  // Only a request has it.
   std::vector<std::string> topics{};  // of a request or a delivery
+  // The two parts of the name. The object is a table, a key, a path, a file or topics, and may be empty.
+  std::string verb{};
+  std::string object{};
 
+  void set_name(std::string its_verb, std::string its_object = "") {
+    verb = std::move(its_verb);
+    object = std::move(its_object);
+    name = object.empty() ? verb : verb + " " + object;
+  }
   std::string who() const { return instance == 0 ? service : service + "#" + std::to_string(instance); }
 };
 

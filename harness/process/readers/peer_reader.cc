@@ -22,8 +22,10 @@ constexpr std::size_t kMostPeerMessage_bytes = 64 << 20;
 PeerStep Conversation::begin(RunEvent event) {
   event.kind = RunEvent::Kind::step;
   // A plus would separate two faults.
-  std::ranges::replace(event.name, '+', '_');
-  event.name = printable(shortened(std::move(event.name), kMostStepName_bytes));
+  for (std::string* part : {&event.name, &event.verb, &event.object}) {
+    std::ranges::replace(*part, '+', '_');
+    *part = printable(shortened(std::move(*part), kMostStepName_bytes));
+  }
   for (std::string* text : {&event.text, &event.brief})
     *text = printable(shortened(*text, kMostStepText_bytes));
   event.data = event.data.substr(0, kMostStepText_bytes);
@@ -37,6 +39,7 @@ void Conversation::add_to_shape(std::string_view text) {
 
 void Conversation::succeed(const PeerStep& step, std::string result, Access of_step) {
   step->result = printable(shortened(std::move(result), kMostResult_bytes));
+  step->awaits_response = false;
   step->writes = of_step > Access::read;
   step->is_in_transaction = is_in_transaction;
   access = std::max(access, of_step);
@@ -58,10 +61,10 @@ void Conversation::commit(const PeerStep& last) {
 
 void Conversation::follow_savepoints(const RunEvent& statement) {
   if (!is_in_transaction || savepoints.size() == kMostOpenSteps) savepoints.clear();
-  if (statement.name != "SAVEPOINT" && statement.name != "ROLLBACK") return;
+  if (statement.verb != "SAVEPOINT" && statement.verb != "ROLLBACK") return;
   std::string name = absl::AsciiStrToLower(statement.text.substr(statement.text.rfind(' ') + 1));
   std::erase_if(name, [](char letter) { return letter == '"' || letter == '`'; });
-  if (statement.name == "SAVEPOINT") savepoints[name] = uncommitted.size();
+  if (statement.verb == "SAVEPOINT") savepoints[name] = uncommitted.size();
   for (; savepoints.contains(name) && uncommitted.size() > savepoints[name]; uncommitted.pop_back())
     uncommitted.back()->is_undone = true;
 }
@@ -72,10 +75,9 @@ std::string_view Conversation::buffered(std::string& buffer, std::string_view by
 }
 
 Access access_of_query(const RunEvent& statement, std::int64_t rows) {
-  const std::string verb = statement.name.substr(0, statement.name.find(' '));
-  const bool only_reads = verb == "SELECT"
-                              ? !statement.name.ends_with("()") && !selects_own_function(statement.text)
-                              : verb == statement.name;
+  const bool only_reads = statement.verb == "SELECT"
+                              ? !statement.object.ends_with("()") && !selects_own_function(statement.text)
+                              : statement.object.empty();
   return rows == 0 || only_reads ? Access::read : Access::unknown;
 }
 

@@ -15,8 +15,9 @@ class HttpPeerReader final : public PeerReader {
       const HttpReader::Piece piece = requests_.read(bytes);
       const HttpMessage& request = requests_.message();
       if (piece.ends_head) {
-        awaited_.push_back(
-            talk.begin({.name = request.name(), .text = request.method + " " + request.path()}));
+        RunEvent step{.text = request.method + " " + request.path()};
+        step.set_name(request.method, without_ids(request.path(), '/'));
+        awaited_.push_back(talk.begin(std::move(step)));
         talk.add_to_shape(without_digits(request.target));
       }
       if (!is_safe_method(request.method)) talk.add_to_shape(piece.bytes);

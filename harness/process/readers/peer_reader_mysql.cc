@@ -260,7 +260,10 @@ class MysqlReader final : public PeerReader {
     constexpr std::size_t kBeforeMessage_bytes = 9;
     if (payload.starts_with("\xFF\xFF\xFF")) return false;  // MariaDB reports progress so.
     take_bytes(payload, kBeforeMessage_bytes);
-    for (const PeerStep& step : command.steps) step->result = "skipped";
+    for (const PeerStep& step : command.steps) {
+      step->result = "skipped";
+      step->awaits_response = false;
+    }
     if (!command.steps.empty()) talk.fail(command.steps.front(), "ERROR " + std::string(payload));
     return true;
   }

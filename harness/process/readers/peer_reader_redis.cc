@@ -92,14 +92,17 @@ class RespStream {
 
 RunEvent event_of_command(std::vector<std::string> words) {
   const std::string command = words[0];
-  if (is_redis_command_in(kRedisAdministration, command)) return {.name = command, .text = command};
+  RunEvent event{.text = command};
+  event.set_name(command);
+  if (is_redis_command_in(kRedisAdministration, command)) return event;
   // A script and the number of its keys precede the first key.
   if ((command.starts_with("EVAL") || command.starts_with("FCALL")) && words.size() > 2)
     words.erase(words.begin() + 1, words[2] == "0" ? words.end() : words.begin() + 3);
-  if (words.size() == 1) return {.name = command, .text = command};
-  const std::string whole = absl::StrJoin(words, " ");
-  const std::string name = command + " " + without_ids(words[1].substr(0, words[1].find(' ')), ':');
-  return {.name = name, .text = mentions_secret(whole) ? name + " ?" : whole, .data = whole};
+  if (words.size() == 1) return event;
+  event.set_name(command, without_ids(words[1].substr(0, words[1].find(' ')), ':'));
+  event.data = absl::StrJoin(words, " ");
+  event.text = mentions_secret(event.data) ? event.name + " ?" : event.data;
+  return event;
 }
 
 class RedisReader final : public PeerReader {
@@ -120,7 +123,7 @@ class RedisReader final : public PeerReader {
     for (const RespValue& reply : responses_.read(bytes, talk)) {
       if (awaited_.empty()) break;
       const PeerStep step = awaited_.front();
-      if (reply.type == '>' && (!step || step->name.find("SUBSCRIBE") == std::string::npos)) continue;
+      if (reply.type == '>' && (!step || !step->verb.ends_with("SUBSCRIBE"))) continue;
       awaited_.pop_front();
       talk.add_to_shape(absl::StrJoin(reply.leaves, " "));
       if (step) take_reply(step, reply, talk);

@@ -97,7 +97,7 @@ std::vector<SqlToken> take_statement(std::string_view& text, SqlDialect dialect)
   return tokens;
 }
 
-// Returns a space and the first name without its schema, or nothing.
+// Returns the first name without its schema, or nothing.
 std::string object_at(SqlTokens tokens) {
   constexpr std::string_view kModifiers =
       " INTO ONLY IGNORE LOW_PRIORITY HIGH_PRIORITY DELAYED TABLE TABLES INDEX UNIQUE TEMP TEMPORARY IF NOT "
@@ -106,8 +106,8 @@ std::string object_at(SqlTokens tokens) {
   while (!tokens.empty() && tokens[0].is_in(kModifiers)) tokens = tokens.subspan(1);
   while (tokens.size() > 2 && tokens[1].text == ".") tokens = tokens.subspan(2);
   if (tokens.empty() || !tokens[0].is_name()) return "";
-  if (tokens[0].kind == SqlToken::Kind::word) return " " + absl::AsciiStrToLower(tokens[0].upper);
-  return " " + std::string(tokens[0].text.substr(1, tokens[0].text.size() - 2));
+  if (tokens[0].kind == SqlToken::Kind::word) return absl::AsciiStrToLower(tokens[0].upper);
+  return std::string(tokens[0].text.substr(1, tokens[0].text.size() - 2));
 }
 
 // Returns the table behind the outermost FROM, or else the first function.
@@ -127,23 +127,24 @@ std::string source_of(SqlTokens tokens) {
   return table.empty() ? function : table;
 }
 
-std::string statement_name(SqlTokens tokens) {
+// Returns the verb and the object.
+std::pair<std::string, std::string> statement_name(SqlTokens tokens) {
   while (tokens.size() > 1 && tokens[0].text == "(") tokens = tokens.subspan(1);
-  if (tokens[0].kind != SqlToken::Kind::word) return "SQL";
+  if (tokens[0].kind != SqlToken::Kind::word) return {"SQL", ""};
   const std::string& verb = tokens[0].upper;
   for (std::size_t at = 1; verb == "WITH" && at < tokens.size(); ++at) {
     if (tokens[at].is_in(" INSERT UPDATE DELETE MERGE ") && tokens[at - 1].kind == SqlToken::Kind::sign)
       return statement_name(tokens.subspan(at));
   }
-  if (verb == "SELECT" || verb == "WITH") return "SELECT" + source_of(tokens);
+  if (verb == "SELECT" || verb == "WITH") return {"SELECT", source_of(tokens)};
   if (verb == "DELETE")
-    return verb + (tokens.size() > 1 && tokens[1].upper == "FROM" ? object_at(tokens.subspan(2))
-                                                                  : source_of(tokens));
-  if (verb == "END") return "COMMIT";
-  if (verb == "START") return "BEGIN";
+    return {verb, tokens.size() > 1 && tokens[1].upper == "FROM" ? object_at(tokens.subspan(2))
+                                                                 : source_of(tokens)};
+  if (verb == "END") return {"COMMIT", ""};
+  if (verb == "START") return {"BEGIN", ""};
   const bool has_object = tokens[0].is_in(
       " INSERT REPLACE MERGE UPDATE CALL EXECUTE COPY TRUNCATE LOCK NOTIFY CREATE ALTER DROP REFRESH ");
-  return has_object ? verb + object_at(tokens.subspan(1)) : verb;
+  return {verb, has_object ? object_at(tokens.subspan(1)) : ""};
 }
 
 // Neither the number of rows or list items counts, nor the digits of generated names.
@@ -185,7 +186,9 @@ bool may_hold_login(SqlTokens tokens) {
 }
 
 RunEvent event_of_statement(SqlTokens tokens, std::span<const std::string> values) {
-  RunEvent event{.name = statement_name(tokens), .form = form_of_statement(tokens)};
+  RunEvent event{.form = form_of_statement(tokens)};
+  const auto [verb, object] = statement_name(tokens);
+  event.set_name(verb, object);
   const bool hides_values = may_hold_login(tokens);
   const auto [columns_begin, columns_end] = long_column_list(tokens);
   std::size_t number = 0;

@@ -260,7 +260,8 @@ void Supervisor::on_response(Instance& instance, const ShimSend& send, const std
   Moment moment{instance.service_name, Side::before, Effect::peer,
                 "response on " + network_.name_of(link.port)};
   RunEvent event = event_of(instance, RunEvent::Kind::response);
-  event.name = call.empty() ? moment.what : "response to " + printable(call);
+  event.set_name(call.empty() ? "response on" : "response to",
+                 call.empty() ? network_.name_of(link.port) : printable(call));
   event.text = event.name + ", " + counted(std::ssize(bytes), "byte");
   event.writes = !is_safe_method(call);
   if (!call.empty()) {
@@ -319,6 +320,9 @@ void Supervisor::on_change(Instance& instance, const ShimChange& change, const s
   }
   RunEvent event = event_of(instance, RunEvent::Kind::file);
   event.name = instance.file_effect;
+  // A spared file has no name of its own.
+  event.object = event.name == without_numbers(name) ? without_numbers(file) : "another file";
+  event.verb = std::string(absl::StripTrailingAsciiWhitespace(kVerbs.at(change.kind)));
   event.text = printable(name);
   event.is_sought = change.is_sought != 0;
   event.writes = change.is_side_file == 0 || event.is_sought;

@@ -26,17 +26,18 @@ void EventLog::add_call(RunEvent event) {
   keep(calls_.emplace_back(std::make_shared<RunEvent>(std::move(event))));
 }
 
-void EventLog::add_steps(TimeNs time_ns, const char* result) {
+void EventLog::add_steps(TimeNs time_ns, bool do_arrive) {
   for (const PeerStep& step : focus_) {
     if (step->time_ns != 0) continue;
     step->time_ns = time_ns;
-    step->result = result;
+    step->result = do_arrive ? "no response" : "never arrives";
+    step->awaits_response = do_arrive;
     keep(step);
   }
 }
 
 void EventLog::add_sent_steps(TimeNs time_ns) {
-  add_steps(time_ns, "no response");
+  add_steps(time_ns, true);
 }
 
 void EventLog::add_fault(RunEvent event, faults::Kind kind, const faults::Moment& moment) {
@@ -47,9 +48,12 @@ void EventLog::add_fault(RunEvent event, faults::Kind kind, const faults::Moment
     event.text = name + " " + printable(moment.text());
     return add(std::move(event));
   }
-  if (moment.side == Side::before) add_steps(event.time_ns, "never arrives");
+  if (moment.side == Side::before) add_steps(event.time_ns, false);
   for (const PeerStep& step : focus_) {
-    if (moment.side == Side::after) step->result = "arrives, but its response does not";
+    if (moment.side == Side::after) {
+      step->result = "arrives, but its response does not";
+      step->awaits_response = false;
+    }
     step->has_arrived = moment.side == Side::after || kind == faults::Kind::peer_late;
   }
   (moment.side == Side::before ? focus_.front() : focus_.back())->fault =

@@ -29,7 +29,7 @@ class EventLog {
 
  private:
   void keep(const std::shared_ptr<RunEvent>& event);
-  void add_steps(TimeNs time_ns, const char* result);
+  void add_steps(TimeNs time_ns, bool do_arrive);
 
   std::vector<std::shared_ptr<RunEvent>> events_;
   std::vector<std::shared_ptr<RunEvent>> calls_;

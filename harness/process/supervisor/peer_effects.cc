@@ -205,7 +205,7 @@ void Supervisor::on_peer_request(Instance& instance, const ShimSend& send, const
   for (const PeerStep& step : request.begun.steps) note_event(*step);
   if (!is_readable) {
     RunEvent event = event_of(instance, RunEvent::Kind::step);
-    event.name = before.what;
+    event.set_name("write to", place);
     event.text = before.what + ", " + counted(std::ssize(bytes), "byte");
     event.exchange = before.exchange;
     note_event(std::move(event));

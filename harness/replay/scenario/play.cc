@@ -98,9 +98,16 @@ bool may_expect_unified(const Scenario& scenario) {
           (any_has("pulsar_producer") && any_has("kafka_consumer")));
 }
 
+bool has_storage_error(const cluster::json::value& value) {
+  if (value.is_array()) return std::ranges::any_of(value.get_array(), has_storage_error);
+  if (!value.is_object()) return value == "KAFKA_STORAGE_ERROR";
+  return std::ranges::any_of(value.get_object(),
+                             [](const auto& field) { return has_storage_error(field.value()); });
+}
+
 // Returns a line for a stored scenario that may have failed because it expects what real brokers do not do.
-std::string change_behind(const Scenario& scenario, std::string_view problem) {
-  if (problem.contains("\"KAFKA_STORAGE_ERROR\" instead of"))
+std::string change_behind(const Scenario& scenario, const Step& step, const object& answer) {
+  if (step.expect && has_storage_error(answer) && !has_storage_error(*step.expect))
     return "\nSince 0.10.0 a refused or fenced append gives KAFKA_STORAGE_ERROR, as in Nereus.";
   return may_expect_unified(scenario) ? kUnifiedIsGone : "";
 }
@@ -213,11 +220,12 @@ class Player {
     played_.check = std::move(check);
     played_.problem = printable_lines(problem);
   }
-  void miss(const Step& step, const std::string& problem, const std::string& error_code = "") {
+  void miss(const Step& step, const std::string& problem, const std::string& error_code = "",
+            const object& answer = {}) {
     if (step.may_fail || played_.end != Played::End::good) return;
     if (is_derailed_ && step.word() != "judge") return;
     end(Played::End::missed, "expectation." + step.word() + (error_code.empty() ? "" : ".") + error_code,
-        printable(problem) + change_behind(scenario_, problem));
+        printable(problem) + change_behind(scenario_, step, answer));
     played_.line = step.line;
   }
 
@@ -592,7 +600,7 @@ class Player {
     // A wrong result counts under any fault. A failure, or a wait in vain, may be the fault's own effect.
     const bool has_failed = answer.contains("error") || (step.looks() && step.within_ms) ||
                             (step.word() == "poll" && step.expect && is_short(answer, *step.expect));
-    if (!has_failed || !excuse(step)) miss(step, problem, error_code_of(answer));
+    if (!has_failed || !excuse(step)) miss(step, problem, error_code_of(answer), answer);
   }
 
   // A fault that never happened proves nothing.

@@ -70,6 +70,21 @@ TEST_CASE("the reader of an older result derives the kinds of its faults") {
   CHECK(stem_of(run) == "flowing input: late response to Produce #2 + billing: SIGTERM after Produce");
 }
 
+TEST_CASE("a step is known from the earlier faults that hit it, and not from the words in their names") {
+  Summary earlier;
+  earlier.outcomes = {loss_by({{.kind = Kind::refused, .stem = "refuse Produce"}}), {}};
+  Outcome larger = loss_by({{.kind = Kind::refused, .stem = "refuse SEND"}});
+  larger.signature.lacking.emplace_back("INSERT audit");
+  const auto is_known_after = [&](const Outcome& survived) {
+    earlier.outcomes[1] = outcome_from_json(outcome_to_json(survived));
+    earlier.outcomes[1].verdict = {};
+    return KnownFindings(earlier).has(larger);
+  };
+  CHECK(is_known_after(loss_by({faults::own_fault("the INSERT audit fails")})));
+  CHECK_FALSE(is_known_after(loss_by({faults::process_fault(Kind::sigterm, {.steps = {"INSERT audit"}})})));
+  CHECK_FALSE(is_known_after(stored_run("billing: SIGTERM after INSERT audit #1")));
+}
+
 TEST_CASE("the words in a fault's name do not make its failure known") {
   Summary earlier;
   earlier.outcomes = {loss_by({{.kind = Kind::refused, .stem = "refuse Produce"}})};
