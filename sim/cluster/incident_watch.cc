@@ -14,7 +14,6 @@
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/events.h"
 #include "sim/pulsar/handlers/outcomes.h"
-#include "sim/pulsar/transactions/transaction.h"
 #include "sim/pulsar/wire/command_types.h"
 #include "sim/pulsar/wire/commands_transaction.h"
 #include "sim/stream/events.h"
@@ -269,29 +268,17 @@ void IncidentWatch::on_transaction_change(const events::TransactionChange& chang
 }
 
 void IncidentWatch::on_transaction_decided(const events::TransactionDecided& decided) {
-  add({.kind = decided.commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
-       .broker = decided.shard.host().id(),
-       .transaction = std::string(decided.transactional_id),
-       .current_epoch = decided.decision.producer.epoch},
-      topics_of(decided.decision.partitions));
-}
-
-// The decision and the completion are both reported, unless a coordinator finds one of them in its log.
-void IncidentWatch::on_pulsar_transaction_change(const events::PulsarTransactionChange& change) {
-  if (change.kind != events::PulsarTransactionChange::Kind::new_status ||
-      change.status == pulsar::TxnStatus::open)
-    return;
-  std::set<std::uint64_t>& ended = ended_in_pulsar_[change.id.coordinator];
-  if (ended.contains(change.id.sequence)) return;
-  if (ended.size() == kMostRemembered) ended.erase(ended.begin());
-  ended.insert(change.id.sequence);
-  const bool commits =
-      change.status == pulsar::TxnStatus::committing || change.status == pulsar::TxnStatus::committed;
+  Incident end{.kind = decided.commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
+               .transaction = std::string(decided.transaction)};
+  if (const auto* const details = decided.of_kafka) {
+    end.broker = details->shard.host().id();
+    end.current_epoch = details->decision.producer.epoch;
+    return add(std::move(end), topics_of(details->decision.partitions));
+  }
   const std::string log_name = controller::kafka_topic_name(controller::kPulsarCoordinatorTopic);
-  add({.kind = commits ? IncidentKind::transaction_commit : IncidentKind::transaction_abort,
-       .broker = state_of(log_name, static_cast<std::int32_t>(change.id.coordinator)).leader,
-       .transaction = change.id.text()},
-      topics_of(find_transaction(cluster_, change.id.text()).value_or(TransactionView()).partitions));
+  end.broker = state_of(log_name, static_cast<std::int32_t>(decided.of_pulsar->coordinator)).leader;
+  const TransactionView view = find_transaction(cluster_, end.transaction).value_or(TransactionView());
+  add(std::move(end), topics_of(view.partitions));
 }
 
 }  // namespace wt::cluster

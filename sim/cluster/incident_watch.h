@@ -34,7 +34,6 @@ class IncidentWatch final : public Observer {
   void on_transaction_change(const events::TransactionChange& change) override;
   void on_transaction_decided(const events::TransactionDecided& decided) override;
   void on_pulsar_fence(const events::PulsarFence& fence) override;
-  void on_pulsar_transaction_change(const events::PulsarTransactionChange& change) override;
 
  private:
   void add(Incident incident, std::set<std::string> topics = {});
@@ -52,7 +51,6 @@ class IncidentWatch final : public Observer {
   std::map<std::string, std::map<std::int16_t, std::set<std::string>>, std::less<>> transaction_topics_;
   // The errors that rules have put into the Produce responses that handlers are making, by connection.
   std::map<std::uint64_t, std::set<std::int32_t>> injected_;
-  std::map<std::uint64_t, std::set<std::uint64_t>> ended_in_pulsar_;  // the latest ones of each coordinator
   Observation observation_;
 };
 

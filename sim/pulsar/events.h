@@ -196,7 +196,10 @@ struct Dispatch {
   std::uint64_t consumer_key = 0;
   std::string_view consumer;
   const formats::PulsarView& view;
-  std::int32_t messages = 0;  // Those of the batch that are acknowledged already do not count.
+  std::int32_t messages = 0;     // Those of the batch that are acknowledged already do not count.
+  std::uint64_t connection = 0;  // Its client may have left, while its last commands are still being handled.
+  std::uint64_t consumer_id = 0;
+  bool is_held = false;  // It waits behind a response on which a rule acts, and leaves with a PulsarResponse.
 };
 
 // --- transactions, compaction and schemas ---
@@ -204,6 +207,7 @@ struct Dispatch {
 struct PulsarTransactionChange {
   enum class Kind : std::uint8_t {
     new_status,
+    loaded_decision,  // A new coordinator has found it in the log, and its writer may not have seen it there.
     timed_out,
     stray,  // Its coordinator does not know it, so a topic aborts its part.
   };

@@ -1,9 +1,10 @@
-// Finds when Kafka's transactions and committed offsets take effect, and reports `TransactionDecided` and
-// `Committed`.
+// Finds when the transactions of both protocols and Kafka's committed offsets take effect, and reports
+// `TransactionDecided` and `Committed`.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -14,11 +15,14 @@ namespace wt::traffic {
 
 class Commits final : public Observer {
  public:
-  explicit Commits(Kernel& kernel) : kernel_(kernel), observation_(kernel.observers(), *this) {}
+  // It follows the offsets of so many open transactions.
+  explicit Commits(Kernel& kernel, std::size_t most_open = 10'000)
+      : kernel_(kernel), most_open_(most_open), observation_(kernel.observers(), *this) {}
 
   void on_kafka_handled(const events::KafkaHandled& handled) override;
   void on_transaction_write(const events::TransactionWrite& write) override;
   void on_transaction_change(const events::TransactionChange& change) override;
+  void on_pulsar_transaction_change(const events::PulsarTransactionChange& change) override;
 
  private:
   // The records of a transaction log before `offset` are no news, whichever coordinator replays them.
@@ -32,9 +36,13 @@ class Commits final : public Observer {
     std::map<std::pair<std::string, Place>, std::int64_t> offsets{};  // with the group
   };
 
+  void end(const Pending& pending, events::Committed::Outcome outcome, std::string_view transactional_id);
+
   Kernel& kernel_;
-  std::map<std::int32_t, LogPosition> logs_;  // by partition
-  std::map<std::int64_t, Pending> pending_;   // by producer id
+  const std::size_t most_open_;
+  std::map<std::int32_t, LogPosition> logs_;                            // by partition
+  std::map<std::int64_t, Pending> pending_;                             // by producer id
+  std::map<std::uint64_t, std::set<std::uint64_t>> decided_in_pulsar_;  // the latest of each coordinator
   Observation observation_;
 };
 

@@ -13,14 +13,17 @@
 namespace wt::kafka {
 struct Transaction;
 }
+namespace wt::pulsar {
+struct TxnId;
+}
 
 namespace wt::events {
 
-// The batch of a Produce is in the log, whatever its producer is told. It needs a traffic::Writes.
+// An entry of either protocol is in the log, whatever its writer is told. It needs a traffic::Writes.
 struct Stored {
   const broker::Partition& leader;
-  std::int64_t offset = 0;
-  std::uint64_t connection = 0;
+  const formats::Entry& entry;
+  std::uint64_t connection = 0;  // Only the batch of a Produce has one.
   std::int32_t correlation_id = 0;
 };
 
@@ -50,20 +53,30 @@ struct Delivered {
 // The decision is in the transaction log, whatever the producer is told. It is reported once, however often
 // coordinators replay it.
 struct TransactionDecided {
-  const kafka::TransactionShard& shard;
-  std::string_view transactional_id;
-  const kafka::Transaction& decision;
+  struct OfKafka {
+    const kafka::TransactionShard& shard;
+    const kafka::Transaction& decision;
+    traffic::Producer producer;  // The transaction has no write with a later epoch.
+  };
+  std::string_view transaction;  // Kafka's transactional id, or the id of a Pulsar transaction
   bool commits = false;
-  traffic::Producer producer;  // The transaction has no write with a later epoch.
+  // Exactly one of these is set.
+  const OfKafka* of_kafka = nullptr;
+  const pulsar::TxnId* of_pulsar = nullptr;
 };
 
-// A group's offset has taken effect, or has been aborted with its transaction.
+// A group's offset has taken effect, or has ended otherwise with its transaction.
 struct Committed {
+  enum class Outcome : std::uint8_t {
+    committed,
+    aborted,
+    unknown,  // Too many transactions were open, so nothing will tell the end of this one.
+  };
   std::string_view group;
   const traffic::Place& place;
   std::int64_t offset = 0;
-  std::string_view transactional_id{};
-  bool is_aborted = false;
+  Outcome outcome = Outcome::committed;
+  std::string_view transactional_id{};  // It is set once the transaction is decided.
 };
 
 // A JoinGroup has got a group.instance.id that another member id had, or an InitProducerId has asked for a

@@ -5,6 +5,7 @@
 
 #include "sim/broker/partition.h"
 #include "sim/clients/events.h"
+#include "sim/faults/events.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kernel/refusals.h"
 #include "sim/network/events.h"
@@ -21,7 +22,12 @@ OffsetLookups::Key key_of(const Event& event) {
   return {subject_key(event.topic, event.partition), hash_text(event.client)};
 }
 
-std::shared_ptr<Reader> reader_among(const std::set<std::string>& groups, const events::FetchedRange& range) {
+std::uint64_t hash_of(const OffsetLookups::Key& key) {
+  return fold64(key.first, key.second);
+}
+
+std::shared_ptr<Reader> reader_among(std::set<std::string> groups, const events::FetchedRange& range) {
+  if (groups.contains(std::string(kAnyGroup))) groups.emplace();
   Reader reader{.client = std::string(range.client), .origin = range.connection};
   if (groups.size() == 1) reader.group = *groups.begin();
   if (groups.size() > 1) reader.rivals.assign(groups.begin(), groups.end());
@@ -52,17 +58,26 @@ void Fetches::on_intervention(const events::Intervention& intervention) {
 
 void Fetches::on_kafka_consumer_start(const events::KafkaConsumerStart& start) {
   constexpr std::size_t kMostNames = 100'000;
-  if (simulated_.size() >= kMostNames) simulated_.clear();
+  if (simulated_.size() >= kMostNames) {
+    for (const auto& [client, group] : std::exchange(simulated_, {}))
+      forgotten_simulated_.add(hash_text(client));
+  }
   simulated_[std::string(start.client)] = start.group;
 }
 
 void Fetches::on_assignment(const events::Assignment& assignment) {
   constexpr std::size_t kMostClients = 10'000;
   constexpr std::size_t kMostGroups = 8;
-  if (joined_.size() >= kMostClients) joined_.clear();
+  if (joined_.size() >= kMostClients) {
+    for (const auto& [client, groups] : std::exchange(joined_, {})) forgotten_members_.add(hash_text(client));
+  }
   std::vector<std::string>& groups = joined_[std::string(assignment.client)];
   std::erase(groups, assignment.group);
-  if (groups.size() == kMostGroups) groups.erase(groups.begin());
+  if (groups.size() == kMostGroups) {
+    // Test after test may use the same client id, and the groups of the earlier ones hold nothing any more.
+    if (!facts_.group(groups.front()).held.empty()) forgotten_members_.add(hash_text(assignment.client));
+    groups.erase(groups.begin());
+  }
   groups.emplace_back(assignment.group);
 }
 
@@ -70,6 +85,50 @@ void Fetches::on_offset_lookup(const events::OffsetLookup& lookup) {
   const broker::Partition* const log = facts_.leader_log(lookup.topic, lookup.partition);
   lookups_.add(key_of(lookup), {std::string(lookup.group), lookup.offset,
                                 log == nullptr ? 0 : log->last_stable_offset(), kernel_.now()});
+}
+
+void Fetches::on_process_change(const events::ProcessChange&) {
+  outage_ns_ = kernel_.now();
+}
+
+void Fetches::on_link_change(const events::LinkChange&) {
+  outage_ns_ = kernel_.now();
+}
+
+void Fetches::on_fault_hit(const events::FaultHit& hit) {
+  const auto link = links_.find(hit.site.connection);
+  if (link != links_.end() && hit.fault.action != FaultAction::observe)
+    link->second->failed_ns = kernel_.now();
+}
+
+void Fetches::note_errors(const events::KafkaResponse& event, const kafka::FetchResponse& response) {
+  bool has_error = response.error_code != kafka::ErrorCode::kNone;
+  for (const auto& topic : response.responses) {
+    for (const auto& data : topic.partitions)
+      has_error = has_error || data.error_code != kafka::ErrorCode::kNone;
+  }
+  if (const auto link = has_error ? links_.find(event.request.connection.id) : links_.end();
+      link != links_.end())
+    link->second->failed_ns = kernel_.now();
+}
+
+void Fetches::on_client_left(const events::ClientLeft& left) {
+  const auto gone = links_.extract(left.connection);
+  if (gone.empty()) return;
+  Link& link = *gone.mapped();
+  link.has_quit =
+      connections_.is_external(left.connection) && std::max(link.failed_ns, outage_ns_) < link.asked_ns;
+}
+
+// A member whose consumer has ended stays in its group until its session expires, but without a connection.
+bool Fetches::may_have_ended(const Key& key, const std::vector<Stream*>& streams) {
+  const auto is_connected = [&](const std::string& group) {
+    return !group.empty() && facts_of(group).held.contains(key) && facts_of(group).held.at(key);
+  };
+  return std::ranges::all_of(streams, [&](const Stream* one) {
+    return one->is_outlived || (one->link != nullptr && one->link->has_quit &&
+                                !std::ranges::all_of(one->reader->candidates(), is_connected));
+  });
 }
 
 const GroupFacts& Fetches::facts_of(const std::string& group) {
@@ -102,17 +161,24 @@ Fetches::Namesakes Fetches::namesakes_of(const Key& key, const events::FetchedRa
   auto next = streams_.upper_bound({key, std::numeric_limits<std::uint64_t>::max()});
   for (int seen = 0; next != oldest && seen < kMostNamesakes; ++seen) {
     Stream& stream = (--next)->second;
-    if (stream.has_successor) continue;
-    found.has_any = true;
+    const bool fits = stream.asked <= range.offset && range.offset <= stream.position;
+    if (stream.has_successor) {
+      if (fits && stream.connection != range.connection &&
+          kernel_.now() - stream.active_ns < kLongestPause_ns)
+        found.succeeded.push_back(&stream);
+      continue;
+    }
+    found.all.push_back(&stream);
     if (stream.broker == range.log->identity().broker && connections_.has_client(stream.connection)) {
       found.served.push_back(&stream);
-    } else if (stream.asked <= range.offset && range.offset <= stream.position) {
+    } else if (fits) {
       // The last response may have been lost on its way, or a part of it dropped by the client.
       found.stopped.push_back(&stream);
     } else if (stream.position < range.offset) {
       found.behind.push_back(&stream);
     }
   }
+  found.is_partial = next != oldest;
   return found;
 }
 
@@ -126,10 +192,29 @@ Fetches::Attribution Fetches::follow(const std::vector<Lookup*>& lookups, Groups
     groups.insert(one->rivals.begin(), one->rivals.end());
   }
   Attribution found{reader_among(groups, range), lookups.front()->commit};
+  const bool fits_any = found.reader->fits_any_group();
   for (Lookup* const one : lookups) {
     one->rivals = groups;
-    if (++one->claims >= groups.size()) one->reader = found.reader;
+    if (++one->claims >= groups.size() && !fits_any) one->reader = found.reader;
     found.commit = std::max(*found.commit, one->commit);
+  }
+  if (fits_any) found.commit.reset();
+  return found;
+}
+
+Fetches::Attribution Fetches::begin_life(const Key& key, const std::vector<Lookup*>& lookups,
+                                         const Namesakes& namesakes, const events::FetchedRange& range) {
+  Groups groups = returning(key, namesakes.stopped, kernel_.now() - kLongestPause_ns);
+  const auto may_be_taken = [&lookups](const Lookup* one) { return one->claims >= lookups.size(); };
+  if (std::ranges::all_of(lookups, may_be_taken) && may_have_ended(key, namesakes.stopped)) groups.emplace();
+  Attribution found = follow(lookups, std::move(groups), range);
+  for (Stream* const one : namesakes.stopped) ++one->claims;
+  for (Stream* const earlier : namesakes.all) {
+    const bool is_gone = std::ranges::count(namesakes.served, earlier) == 0;
+    earlier->is_outlived =
+        earlier->is_outlived || std::ranges::any_of(lookups, [&](const Lookup* one) {
+          return earlier->reader->group == one->group || (is_gone && earlier->reader->may_be_in(one->group));
+        });
   }
   return found;
 }
@@ -138,17 +223,29 @@ std::shared_ptr<Reader> Fetches::succeed(const Key& key, std::vector<Stream*> st
                                          const events::FetchedRange& range) {
   if (stopped.size() > 1) {
     const TimeNs since_ns = std::ranges::max(stopped, {}, &Stream::active_ns)->active_ns - kLongestPause_ns;
-    const auto has_ended = [&](Stream* one) { return returning(key, {one}, since_ns).empty(); };
-    if (!std::ranges::all_of(stopped, has_ended)) std::erase_if(stopped, has_ended);
+    std::vector<Stream*> expected = stopped;
+    std::erase_if(expected, [&](Stream* one) { return returning(key, {one}, since_ns).empty(); });
+    if (!may_have_ended(key, expected)) stopped = std::move(expected);
   }
   Groups groups;
   for (const Stream* const one : stopped) add_candidates(*one->reader, groups);
+  // A consumer without a group may begin just where the consumer of a group has ended.
+  const auto may_be_back = [&groups](const Stream* one) {
+    return one->claims >= groups.size() || one->is_outlived;
+  };
+  const bool may_be_new =
+      groups != Groups{""} && (std::ranges::all_of(stopped, may_be_back) || may_have_ended(key, stopped));
+  if (may_be_new) groups.emplace();
   // A guess among uncertain readers would join the lives of two consumers, so this one starts a life of its
   // own. The streams then stay, because each of their readers may still come back.
   const bool is_one =
       std::ranges::count(stopped, stopped.front()->reader, &Stream::reader) == std::ssize(stopped);
-  if (groups.size() > 1 && !is_one) return reader_among(groups, range);
+  if (groups.size() > 1 && (!is_one || may_be_new)) {
+    for (Stream* const one : stopped) ++one->claims;
+    return reader_among(groups, range);
+  }
   stopped.front()->has_successor = true;
+  stopped.front()->active_ns = kernel_.now();
   return stopped.front()->reader;
 }
 
@@ -164,23 +261,39 @@ Fetches::Groups Fetches::without_reader(const Key& key, const Namesakes& namesak
     const bool resumes = range.offset > 0 && facts.has_commit(key, range.offset);
     const bool has_reader = std::ranges::any_of(
         namesakes.served, [&group](const Stream* one) { return one->reader->group == group; });
-    if (facts.held.contains(key) && (resumes || !has_reader)) groups.insert(group);
+    if (!facts.held.contains(key) || (has_reader && !resumes)) continue;
+    groups.insert(group);
+    // A consumer without a group fits too if the member may be at work, is gone, or is about to begin
+    // elsewhere.
+    const bool may_have_reader = std::ranges::any_of(namesakes.all, [&](const Stream* one) {
+      return one->reader->may_be_in(group) && connections_.has_client(one->connection);
+    });
+    if (may_have_reader || !facts.held.at(key) || lookups_.is_open(key, group)) groups.emplace();
   }
   return groups;
 }
 
-// A reader that is still at work may have been given an OffsetFetch that was this Fetch's. One of the two
-// then has no group, and both become uncertain.
+// A reader that is still at work may have been given an OffsetFetch or a predecessor that was this Fetch's.
+// One of the two then has no group, and both become uncertain.
 Fetches::Groups Fetches::dispute(const Key& key, const Namesakes& namesakes,
                                  const events::FetchedRange& range) {
   Groups groups;
-  for (const Lookup* const lookup : lookups_.fitting(key, range, kernel_.now(), true)) {
-    if (std::ranges::count(namesakes.served, lookup->reader, &Stream::reader) == 0) continue;
-    Reader& earlier = *lookup->reader;
-    if (earlier.is_certain()) earlier.rivals = {"", std::exchange(earlier.group, {})};
+  const auto doubt = [&](const std::shared_ptr<Reader>& earlier) {
+    if (std::ranges::count(namesakes.served, earlier, &Stream::reader) == 0) return;
+    if (!earlier->group.empty()) earlier->rivals = {"", std::exchange(earlier->group, {})};
     groups.emplace();
-    add_candidates(earlier, groups);
+    add_candidates(*earlier, groups);
+  };
+  for (const Lookup* const lookup : lookups_.fitting(key, range, kernel_.now(), true)) {
+    // A predecessor explains this Fetch, unless it was an earlier life of the consumer that has asked.
+    const auto is_earlier_life = [lookup](const Stream* one) {
+      return one->reader != lookup->reader && one->reader->may_be_in(lookup->group);
+    };
+    if (namesakes.stopped.empty() || std::ranges::any_of(namesakes.stopped, is_earlier_life))
+      doubt(lookup->reader);
   }
+  if (!namesakes.stopped.empty()) return groups;
+  for (const Stream* const stream : namesakes.succeeded) doubt(stream->reader);
   // A consumer that commits beyond its position and goes on there over a new connection looks like a lone
   // one.
   for (const Stream* const stream : namesakes.behind) {
@@ -196,12 +309,20 @@ Fetches::Groups Fetches::dispute(const Key& key, const Namesakes& namesakes,
 // of another.
 Fetches::Attribution Fetches::attribute_first(const Key& key, const events::FetchedRange& range) {
   const Namesakes namesakes = namesakes_of(key, range);
-  if (namesakes.has_any && !connections_.has_client(range.connection)) return {};
+  if (!namesakes.all.empty() && !connections_.has_client(range.connection)) return {};
   if (const auto lookups = lookups_.fitting(key, range, kernel_.now(), false); !lookups.empty())
-    return follow(lookups, returning(key, namesakes.stopped, kernel_.now() - kLongestPause_ns), range);
-  if (!namesakes.stopped.empty()) return {succeed(key, namesakes.stopped, range)};
-  const Groups members = without_reader(key, namesakes, range);
-  return {reader_among(members.empty() ? dispute(key, namesakes, range) : members, range)};
+    return begin_life(key, lookups, namesakes, range);
+  Groups groups = namesakes.stopped.empty() ? without_reader(key, namesakes, range) : Groups();
+  if (groups.size() != 1) groups.merge(dispute(key, namesakes, range));
+  if (groups.empty() && !namesakes.stopped.empty()) return {succeed(key, namesakes.stopped, range)};
+  for (Stream* const one : namesakes.stopped) {
+    ++one->claims;
+    add_candidates(*one->reader, groups);
+  }
+  if (forgotten_members_.may_have(key.second) || forgotten_streams_.may_have(hash_of(key)) ||
+      (namesakes.is_partial && joined_.contains(range.client)))
+    groups.emplace(kAnyGroup);
+  return {reader_among(groups, range)};
 }
 
 // A jump is a seek, unless an OffsetFetch explains it. Some clients share a connection among their groups.
@@ -227,10 +348,15 @@ Fetches::Attribution Fetches::attribute_jump(const Key& key, const std::shared_p
 bool Fetches::make_room() {
   constexpr std::size_t kMostStreams = 200'000;
   if (streams_.size() < kMostStreams) return false;
-  std::erase_if(streams_, [this](const auto& one) { return !connections_.has_client(one.first.second); });
-  if (streams_.size() < kMostStreams / 2) return false;
-  streams_.clear();
-  return true;
+  const auto has_client = [this](const auto& one) { return connections_.has_client(one.first.second); };
+  const bool takes_all =
+      std::cmp_greater_equal(std::ranges::count_if(streams_, has_client), kMostStreams / 2);
+  std::erase_if(streams_, [&](const auto& one) {
+    if (!takes_all && has_client(one)) return false;
+    if (!one.second.has_successor) forgotten_streams_.add(hash_of(one.first.first));
+    return true;
+  });
+  return takes_all;
 }
 
 void Fetches::on_fetched_range(const events::FetchedRange& range) {
@@ -238,14 +364,17 @@ void Fetches::on_fetched_range(const events::FetchedRange& range) {
   const bool follows_limit = make_room();
   const Key key = key_of(range);
   const auto simulated = simulated_.find(range.client);
-  const bool is_simulated = simulated != simulated_.end() && !connections_.is_external(range.connection);
+  const bool is_simulated = (simulated != simulated_.end() || forgotten_simulated_.may_have(key.second)) &&
+                            !connections_.is_external(range.connection);
   auto known = streams_.find({key, range.connection});
   Attribution found;
   if (known == streams_.end() || known->second.has_successor) {
-    found = is_simulated ? attribute_jump(key, reader_among({simulated->second}, range), range, true)
+    const std::string_view group = simulated == simulated_.end() ? kAnyGroup : simulated->second;
+    found = is_simulated ? attribute_jump(key, reader_among({std::string(group)}, range), range, true)
                          : attribute_first(key, range);
     if (found.reader == nullptr) return;
-    const Stream fresh{.connection = range.connection, .broker = range.log->identity().broker};
+    Stream fresh{.connection = range.connection, .broker = range.log->identity().broker};
+    if (const auto link = links_.find(range.connection); link != links_.end()) fresh.link = link->second;
     known = streams_.insert_or_assign({key, range.connection}, fresh).first;
   } else if (known->second.position != range.offset) {
     found = attribute_jump(key, known->second.reader, range, is_simulated);
@@ -257,6 +386,8 @@ void Fetches::on_fetched_range(const events::FetchedRange& range) {
   const ReaderPtr reader = stream.reader = std::move(found.reader);
   const std::int64_t position = stream.position;
   stream.active_ns = kernel_.now();
+  if (found.commit) stream.is_outlived = false;
+  if (stream.claims > 0 && connections_.has_client(range.connection)) stream.claims = 0;
   if (!range.is_out_of_range) stream.asked = stream.position = range.offset;
   if (range.end > range.offset) {
     unsent_[range.connection].push_back({key, std::string(range.topic), range.log->identity().topic_id, range,
@@ -269,17 +400,23 @@ void Fetches::on_fetched_range(const events::FetchedRange& range) {
 void Fetches::on_kafka_arrival(const events::KafkaArrival& arrival) {
   if (!groups_.empty()) groups_.clear();
   if (!unsent_.empty()) unsent_.erase(arrival.request.connection.id);
+  if (arrival.request.request.body.get<kafka::FetchRequest>() == nullptr) return;
+  std::shared_ptr<Link>& link = links_[arrival.request.connection.id];
+  if (link == nullptr) link = std::make_shared<Link>();
+  link->asked_ns = kernel_.now();
 }
 
 void Fetches::on_connection_end(const events::ConnectionEnd& end) {
   unsent_.erase(end.connection);
+  links_.erase(end.connection);
 }
 
 void Fetches::on_kafka_response(const events::KafkaResponse& event) {
-  if (unsent_.empty()) return;
-  const auto waiting = unsent_.extract(event.request.connection.id);
   const auto* const response = event.reply.body.get<kafka::FetchResponse>();
-  if (waiting.empty() || response == nullptr || event.request.connection.client_left) return;
+  if (response == nullptr) return;
+  note_errors(event, *response);
+  const auto waiting = unsent_.extract(event.request.connection.id);
+  if (waiting.empty() || event.request.connection.client_left) return;
   const std::vector<Unsent>& unsent = waiting.mapped();
   auto next = unsent.begin();
   // A rule may have replaced the records of some partitions by an error.

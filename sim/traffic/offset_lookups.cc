@@ -5,25 +5,47 @@
 #include "sim/broker/partition.h"
 
 namespace wt::traffic {
+namespace {
+
+constexpr DurationNs kLookupLife_ns = 10 * kSecond_ns;
+
+}  // namespace
+
+void OffsetLookups::make_room(TimeNs now_ns) {
+  constexpr std::size_t kMostKeys = 100'000;
+  if (by_key_.size() < kMostKeys) return;
+  std::erase_if(by_key_, [now_ns](const auto& one) {
+    const auto& [lookups, doubt_end_ns] = one.second;
+    return doubt_end_ns < now_ns && (lookups.empty() || now_ns - lookups.back().time_ns > kLookupLife_ns);
+  });
+  if (by_key_.size() < kMostKeys / 2) return;
+  by_key_.clear();
+  doubt_end_ns_ = now_ns + kLookupLife_ns;
+}
 
 void OffsetLookups::add(const Key& key, Lookup lookup) {
-  constexpr std::size_t kMostKeys = 100'000;
   constexpr std::size_t kMostOfKey = 64;
-  if (lookups_.size() >= kMostKeys && !lookups_.contains(key)) lookups_.clear();
-  std::vector<Lookup>& lookups = lookups_[key];
+  make_room(lookup.time_ns);
+  auto& [lookups, doubt_end_ns] = by_key_[key];
   std::erase_if(lookups, [&lookup](const Lookup& one) { return one.group == lookup.group; });
-  if (lookups.size() == kMostOfKey) lookups.erase(lookups.begin());
+  if (lookups.size() == kMostOfKey) {
+    if (lookups.front().reader == nullptr) doubt_end_ns = lookups.front().time_ns + kLookupLife_ns;
+    lookups.erase(lookups.begin());
+  }
   lookups.push_back(std::move(lookup));
 }
 
 std::vector<OffsetLookups::Lookup*> OffsetLookups::fitting(const Key& key, const events::FetchedRange& fetch,
                                                            TimeNs now_ns, bool with_reader) {
-  constexpr DurationNs kLife_ns = 10 * kSecond_ns;
-  const auto found = lookups_.find(key);
-  if (found == lookups_.end()) return {};
-  std::erase_if(found->second, [now_ns](const Lookup& one) { return now_ns - one.time_ns > kLife_ns; });
+  const auto found = by_key_.find(key);
   std::vector<Lookup*> fit;
-  for (Lookup& one : found->second) {
+  if (!with_reader &&
+      (now_ns <= doubt_end_ns_ || (found != by_key_.end() && now_ns <= found->second.doubt_end_ns)))
+    fit.push_back(&(displaced_ = {std::string(kAnyGroup)}));
+  if (found == by_key_.end()) return fit;
+  std::vector<Lookup>& lookups = found->second.lookups;
+  std::erase_if(lookups, [now_ns](const Lookup& one) { return now_ns - one.time_ns > kLookupLife_ns; });
+  for (Lookup& one : lookups) {
     if ((one.reader != nullptr) == with_reader && (one.commit == fetch.offset || one.commit < 0))
       fit.push_back(&one);
   }
@@ -36,10 +58,17 @@ std::vector<OffsetLookups::Lookup*> OffsetLookups::fitting(const Key& key, const
   return fit;
 }
 
+bool OffsetLookups::is_open(const Key& key, std::string_view group) const {
+  const auto found = by_key_.find(key);
+  return found != by_key_.end() && std::ranges::any_of(found->second.lookups, [group](const Lookup& one) {
+           return one.reader == nullptr && one.group == group;
+         });
+}
+
 void OffsetLookups::drop(const Key& key, std::string_view group) {
-  const auto found = lookups_.find(key);
-  if (found == lookups_.end()) return;
-  std::erase_if(found->second,
+  const auto found = by_key_.find(key);
+  if (found == by_key_.end()) return;
+  std::erase_if(found->second.lookups,
                 [group](const Lookup& one) { return one.reader == nullptr && one.group == group; });
 }
 

@@ -29,16 +29,27 @@ class OffsetLookups {
   };
 
   void add(const Key& key, Lookup lookup);
-  // Returns the lookups from which the Fetch can follow, of those with or without a reader. They are valid
-  // until the next call.
+  // Returns the lookups from which the Fetch can follow, of those with or without a reader. One of
+  // kAnyGroup stands for those that a limit has displaced. They are valid until the next call.
   std::vector<Lookup*> fitting(const Key& key, const events::FetchedRange& fetch, TimeNs now_ns,
                                bool with_reader);
+  // Whether the group has a lookup that no Fetch has followed.
+  bool is_open(const Key& key, std::string_view group) const;
   // The group's consumer has asked again after a rebalance, and goes on where it was.
   void drop(const Key& key, std::string_view group);
-  void clear() { lookups_.clear(); }
+  void clear() { *this = {}; }
 
  private:
-  std::map<Key, std::vector<Lookup>> lookups_;
+  struct OfKey {
+    std::vector<Lookup> lookups;
+    TimeNs doubt_end_ns = -1;  // Until then, a displaced lookup would have counted.
+  };
+
+  void make_room(TimeNs now_ns);
+
+  std::map<Key, OfKey> by_key_;
+  TimeNs doubt_end_ns_ = -1;  // the same for all keys
+  Lookup displaced_;
 };
 
 }  // namespace wt::traffic

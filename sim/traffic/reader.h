@@ -5,9 +5,13 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace wt::traffic {
+
+// Among the rivals of a reader, this stands for every group, because evidence has been dropped at a limit.
+inline constexpr std::string_view kAnyGroup = "\x01 any group";
 
 // One Kafka consumer in one partition, over all its connections.
 struct Reader {
@@ -19,8 +23,9 @@ struct Reader {
 
   bool is_certain() const noexcept { return rivals.empty(); }
   std::vector<std::string> candidates() const { return is_certain() ? std::vector{group} : rivals; }
+  bool fits_any_group() const { return std::ranges::count(rivals, kAnyGroup) > 0; }
   bool may_be_in(const std::string& name) const {
-    return is_certain() ? name == group : std::ranges::find(rivals, name) != rivals.end();
+    return is_certain() ? name == group : std::ranges::count(rivals, name) > 0 || fits_any_group();
   }
 };
 

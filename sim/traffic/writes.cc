@@ -1,5 +1,7 @@
 #include "sim/traffic/writes.h"
 
+#include <algorithm>
+
 #include "sim/broker/events.h"
 #include "sim/traffic/events.h"
 
@@ -27,36 +29,46 @@ bool Placement::is_in(const broker::Partition& log) const {
          (offset < log.log_start_offset() || log.epochs().epoch_at(offset) == leader_epoch);
 }
 
+Writes::Log& Writes::log_of(const broker::Partition& leader) {
+  return logs_[{leader.identity().topic_id, leader.identity().index}];
+}
+
 void Writes::on_append(const events::Append& append) {
   constexpr std::size_t kMostOpen = 10'000;
   const formats::EntryHeader& entry = append.entry.header;
-  std::vector<Open>& open = open_[{append.leader.identity().topic_id, append.leader.identity().index}];
-  std::erase_if(open, [&](const Open& one) { return one.place.is_displaced_by(append.leader, entry); });
-  if (append.sender.connection != 0 && open.size() < kMostOpen)
-    open.push_back(
-        {Placement::of(append.leader, entry), append.sender.connection, append.sender.correlation_id});
+  Log& log = log_of(append.leader);
+  std::erase_if(log.open, [&](const Open& one) { return one.place.is_displaced_by(append.leader, entry); });
+  if (log.open.size() >= kMostOpen)
+    std::erase_if(log.open, [](const Open& one) { return one.is_superseded; });
+  if (log.open.size() < kMostOpen)
+    log.open.push_back({Placement::of(append.leader, entry), append.entry, append.sender.connection,
+                        append.sender.correlation_id, entry.leader_epoch < log.leader_epoch});
 }
 
-void Writes::confirm(const broker::Partition& leader, const auto& is_stored) {
-  const auto open = open_.find({leader.identity().topic_id, leader.identity().index});
-  if (open == open_.end()) return;
-  std::erase_if(open->second, [&](const Open& one) {
-    if (!is_stored(one.place)) return false;
-    observe(leader.kernel(), events::Stored{leader, one.place.offset, one.connection, one.correlation_id});
+void Writes::confirm(const broker::Partition& leader, Log& log, const auto& is_stored) {
+  std::erase_if(log.open, [&](const Open& one) {
+    if (!is_stored(one)) return false;
+    observe(leader.kernel(), events::Stored{leader, one.entry, one.connection, one.correlation_id});
     return true;
   });
-  if (open->second.empty()) open_.erase(open);
 }
 
 void Writes::on_append_stored(const events::AppendStored& stored) {
-  confirm(stored.leader,
-          [&](const Placement& one) { return one.is_among(stored.leader, stored.offset, stored.entries); });
+  confirm(stored.leader, log_of(stored.leader),
+          [&](const Open& one) { return one.place.is_among(stored.leader, stored.offset, stored.entries); });
 }
 
-// The leader that has appended an entry may die or lose its log before it learns the outcome.
+// The leader that has appended an entry may die or lose its log before it learns the outcome. A trimmed
+// offset has no epoch any more, so it must not vouch for the refused append of a deposed leader.
 void Writes::on_log_change(const events::LogChange& change) {
-  const broker::Partition& log = change.leader;
-  confirm(log, [&log](const Placement& one) { return one.offset < log.high_watermark() && one.is_in(log); });
+  const broker::Partition& leader = change.leader;
+  Log& log = log_of(leader);
+  confirm(leader, log, [&leader](const Open& one) {
+    return one.place.offset < leader.high_watermark() && one.place.is_in(leader) &&
+           (!one.is_superseded || one.place.offset >= leader.log_start_offset());
+  });
+  log.leader_epoch = std::max(log.leader_epoch, leader.leader_epoch());
+  for (Open& one : log.open) one.is_superseded = one.place.leader_epoch < log.leader_epoch;
 }
 
 }  // namespace wt::traffic

@@ -29,9 +29,12 @@ struct Placement {
   bool belongs_to(const broker::Partition& log) const;
 };
 
-// Reports `Stored`. That costs time in each produce, so whoever needs the event attaches one of these.
+// Reports `Stored`. That costs time in each produce, so whoever needs the event attaches one of these for
+// the length of a run.
 class Writes final : public Observer {
  public:
+  explicit Writes(Kernel& kernel) : observation_(kernel.observers(), *this) {}
+
   void on_append(const events::Append& append) override;
   void on_append_stored(const events::AppendStored& stored) override;
   void on_log_change(const events::LogChange& change) override;
@@ -39,13 +42,21 @@ class Writes final : public Observer {
  private:
   struct Open {
     Placement place;
+    formats::Entry entry;
     std::uint64_t connection = 0;
     std::int32_t correlation_id = 0;
+    bool is_superseded = false;  // A later leader has shown its log without confirming it.
+  };
+  struct Log {
+    std::int32_t leader_epoch = -1;  // of the latest leader that has opened it
+    std::vector<Open> open;
   };
 
-  void confirm(const broker::Partition& leader, const auto& is_stored);
+  Log& log_of(const broker::Partition& leader);
+  static void confirm(const broker::Partition& leader, Log& log, const auto& is_stored);
 
-  std::map<std::pair<Uuid, std::int32_t>, std::vector<Open>> open_;  // by topic id and partition
+  std::map<std::pair<Uuid, std::int32_t>, Log> logs_;  // by topic id and partition
+  Observation observation_;
 };
 
 }  // namespace wt::traffic

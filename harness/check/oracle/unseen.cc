@@ -8,6 +8,8 @@
 #include <set>
 #include <utility>
 
+#include "harness/check/oracle/reader_lives.h"
+
 namespace wt::harness::oracle {
 namespace {
 
@@ -17,6 +19,7 @@ enum class Uncertainty : std::uint8_t { for_group, against_group };
 // What the members of one group have fetched from one partition.
 struct GroupReads {
   bool has_own_reader = false;
+  bool has_uncertain_reader = false;
   std::int64_t first = std::numeric_limits<std::int64_t>::max();
   std::set<std::int64_t> offsets;
   std::map<std::size_t, std::int64_t> starts;  // the first offset that each Fetch brought
@@ -38,18 +41,15 @@ class UnseenSearch {
     for (const ClientRequest& request : history.requests) {
       if (!request.pulsar && !request.group.empty()) named_[request.client_id].insert(request.group);
     }
-    for (std::size_t index = 0; index < history.requests.size(); ++index) {
-      add_lookup(index);
-      const ClientRequest& request = history.requests[index];
-      if (const wt::traffic::Reader* const reader =
-              request.api == "Fetch" ? history.reader_of(request) : nullptr)
-        lives_.try_emplace(reader->origin, Life{index, index}).first->second.last = index;
-    }
+    for (std::size_t index = 0; index < history.requests.size(); ++index) add_lookup(index);
     std::vector<const Delivery*> of_no_group;
     for (const Delivery& delivery : history.deliveries) {
       if (delivery.at.topic != topic || history.requests[delivery.request].api != "Fetch") continue;
       if (delivery.reader == nullptr || delivery.reader->group.empty()) {
         of_no_group.push_back(&delivery);
+        if (delivery.reader == nullptr) continue;
+        for (const std::string& group : delivery.reader->rivals)
+          reads_[{group, delivery.at.partition}].has_uncertain_reader = true;
         continue;
       }
       GroupReads& reads = reads_[{delivery.reader->group, delivery.at.partition}];
@@ -91,27 +91,6 @@ class UnseenSearch {
   }
 
  private:
-  // The first and the last Fetch of a reader.
-  struct Life {
-    std::size_t first;
-    std::size_t last;
-  };
-
-  std::size_t most_at_once(const std::set<std::uint64_t>& origins) const {
-    std::vector<Life> lives;
-    for (const std::uint64_t origin : origins) {
-      if (const auto known = lives_.find(origin); known != lives_.end()) lives.push_back(known->second);
-    }
-    std::ptrdiff_t most = 0;
-    for (const Life& life : lives) {
-      const auto sees_its_start = [&life](const Life& other) {
-        return other.first <= life.first && life.first <= other.last;
-      };
-      most = std::max(most, std::ranges::count_if(lives, sees_its_start));
-    }
-    return static_cast<std::size_t>(most);
-  }
-
   void add_lookup(std::size_t index) {
     const ClientRequest& request = history_.requests[index];
     if (request.api != "ListOffsets" || request.wants_earliest ||
@@ -133,7 +112,8 @@ class UnseenSearch {
     const std::set<std::string>& named = named_[history_.requests[delivery.request].client_id];
     for (const std::string& group : named) {
       GroupReads& reads = reads_[{group, delivery.at.partition}];
-      const bool is_its_only = is_alone && named.size() == 1 && !reads.has_own_reader;
+      const bool is_its_only =
+          is_alone && named.size() == 1 && !reads.has_own_reader && !reads.has_uncertain_reader;
       const bool is_rival = !is_alone && reader->may_be_in(group);
       // A group that has read nothing is not judged, so its start must not come from another's reader.
       const bool shows_start = doubt_ == Uncertainty::for_group ? is_rival && !reads.has_own_reader
@@ -141,12 +121,12 @@ class UnseenSearch {
       if (is_its_only || shows_start) reads.first = std::min(reads.first, delivery.at.offset);
       if (is_its_only || doubt_ == Uncertainty::for_group) {
         reads.credit(delivery);
-      } else if (is_rival) {
-        // A group has one reader of a partition at a time. So if as many readers as there are rivals have
-        // worked side by side and got a record, each rival has it.
+      } else if (is_rival && !reader->fits_any_group()) {
+        // If as many readers as there are rivals have worked side by side and got a record, each rival has
+        // it.
         std::set<std::uint64_t>& readers = reads.rivals[{delivery.at.offset, reader->rivals}];
         readers.insert(reader->origin);
-        if (most_at_once(readers) >= reader->rivals.size()) reads.offsets.insert(delivery.at.offset);
+        if (lives_.most_at_once(readers) >= reader->rivals.size()) reads.offsets.insert(delivery.at.offset);
       }
     }
   }
@@ -156,7 +136,7 @@ class UnseenSearch {
   const Uncertainty doubt_;
   std::map<std::string, std::set<std::string>> named_;    // the groups that each client id has used
   std::map<std::string, std::set<std::size_t>> lookups_;  // the ListOffsets requests of each group
-  std::map<std::uint64_t, Life> lives_;                   // by origin
+  const ReaderLives lives_{history_};
   std::map<std::pair<std::string, std::int32_t>, GroupReads> reads_;
 };
 
@@ -178,7 +158,7 @@ Unseen find_unseen(const History& history, const std::string& topic, const std::
   if (record == nullptr) return {};
   return {.not_judged = absl::StrCat("The group '", group, "' has committed past ", record_text(*record),
                                      ", and it is unknown whether it has got that, because several consumers "
-                                     "share a client id. Give each its own client.id.")};
+                                     "may share a client id. Give each its own client.id.")};
 }
 
 }  // namespace wt::harness::oracle

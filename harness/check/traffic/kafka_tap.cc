@@ -5,7 +5,6 @@
 
 #include "harness/check/traffic/stored_records.h"
 #include "harness/core/text/text.h"
-#include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/leader_memory.h"
 #include "sim/cluster/replication.h"
 #include "sim/controller/elections.h"
@@ -93,8 +92,9 @@ void KafkaTap::take_sends(const schema::AnyMessage& body, Pending& pending) {
     note_topic(request, topic);
     std::int64_t index = 0;
     for (const wt::traffic::Batch& batch : send.batches()) {
-      pending.sequences.try_emplace(send.place, batch.header.base_sequence);
+      Part& part = pending.parts.try_emplace(send.place, Part{batch.header.base_sequence}).first->second;
       batch.for_each_record([&](std::int64_t, const formats::RecordView& view) {
+        part.sent.push_back(pending.records.size());
         WrittenRecord& record =
             pending.records.emplace_back(written_record(wt::traffic::record_of(send.place, index++, view)));
         record.timestamp_ms = view.timestamp;
@@ -174,6 +174,7 @@ void KafkaTap::take_share_commit(const wt::traffic::ShareCommit& commit, Pending
 // --- effects and responses ---
 
 void KafkaTap::on_stored(const events::Stored& stored) {
+  if (stored.connection == 0) return;
   const Place place(stored.leader.identity().topic, stored.leader.identity().index);
   // A new topic of the same name uses the offsets again.
   if (const Uuid& id = stored.leader.identity().topic_id; std::exchange(topic_ids_[place], id) != id)
@@ -181,7 +182,7 @@ void KafkaTap::on_stored(const events::Stored& stored) {
                    written_.lower_bound({place.first, place.second + 1}));
   const auto take = [&](Pending& write) {
     if (write.correlation_id != stored.correlation_id || !write.unstored.contains(place)) return false;
-    add_records(write, place, stored.offset, write.is_one_way);
+    add_records(write, place, stored.entry.header.base_offset, &stored);
     return true;
   };
   if (const auto latest = pending_.find(stored.connection); latest != pending_.end() && take(latest->second))
@@ -205,8 +206,11 @@ void KafkaTap::on_kafka_result(const events::KafkaResult& event) {
   for (const wt::traffic::Outcome& outcome : wt::traffic::outcomes_in(body, names())) {
     if (outcome.error != ErrorCode::kNone) {
       if (request.error.empty()) request.error = kafka::error_name(outcome.error);
+    } else if (const auto part = pending.parts.find(outcome.place);
+               part != pending.parts.end() && !part->second.stored.empty()) {
+      for (const std::size_t record : part->second.stored) acknowledge(record, pending);
     } else if (is_send) {
-      add_records(pending, outcome.place, outcome.offset, true);
+      add_records(pending, outcome.place, outcome.offset, nullptr);
     } else if (const auto offset = pending.offsets.find(outcome.place); offset != pending.offsets.end()) {
       add_commit(pending, outcome.place, offset->second);
     } else if (request.unordered) {
@@ -283,35 +287,50 @@ void KafkaTap::on_hit(std::uint64_t connection) {
   history_.hit_records.insert(history_.hit_records.end(), records.begin(), records.end());
 }
 
-void KafkaTap::add_records(Pending& pending, const Place& place, std::int64_t base, bool is_acknowledged) {
+// Without `stored`, it is a response that tells of the records.
+void KafkaTap::add_records(Pending& pending, const Place& place, std::int64_t base,
+                           const events::Stored* stored) {
   const auto& [topic, partition] = place;
   note_replication(topic);
   pending.unstored.erase(place);
-  for (const WrittenRecord& sent : pending.records) {
-    if (sent.at.topic != topic || sent.at.partition != partition || base < 0) continue;
+  const bool is_acknowledged = stored == nullptr || pending.is_one_way;
+  const std::optional<std::int64_t> loss = stored == nullptr ? std::nullopt : loss_of(*stored);
+  if (base < 0) return;
+  Part& part = pending.parts[place];
+  for (const std::size_t one : part.sent) {
+    const WrittenRecord& sent = pending.records[one];
     // The broker gives a batch that an idempotent producer repeats the offsets of the first attempt.
     const RecordPosition at{topic, partition, base + sent.at.offset};
-    const auto [first, is_new] = written_.try_emplace(
-        at, Written{history_.records.size(), pending.producer, pending.sequences.at(place), is_acknowledged});
-    if (!is_new) {
-      if (is_acknowledged) compare_with_retry(first->second, pending, sent);
+    const std::size_t index = history_.records.size();
+    if (!loss && !written_.try_emplace(at, index).second) {
+      if (is_acknowledged) compare_with_retry(written_.at(at), pending, sent);
       continue;
     }
-    if (sent.transactional) transactions_[pending.producer].records.push_back(history_.records.size());
+    writes_.push_back({pending.producer, part.sequence,
+                       stored == nullptr ? -1 : stored->entry.header.leader_epoch, is_acknowledged});
+    part.stored.push_back(index);
+    if (sent.transactional) transactions_[pending.producer].records.push_back(index);
     WrittenRecord& record = history_.records.emplace_back(sent);
     record.at = at;
     record.state = sent.transactional ? WriteState::open : WriteState::committed;
+    if (loss) lose(index, *loss);
   }
 }
 
 // A record belongs to the first request that it is acknowledged to.
-void KafkaTap::compare_with_retry(Written& first, const Pending& pending, const WrittenRecord& sent) {
-  WrittenRecord& stored = history_.records[first.record];
-  if (first.producer != pending.producer ||
-      first.sequence != pending.sequences.at({sent.at.topic, sent.at.partition}))
+void KafkaTap::acknowledge(std::size_t record, const Pending& pending) {
+  Written& write = writes_[record];
+  if (!std::exchange(write.is_acknowledged, true)) history_.records[record].request = pending.request;
+  if (write.loss) add_loss(losses_.at(*write.loss));
+}
+
+void KafkaTap::compare_with_retry(std::size_t first, const Pending& pending, const WrittenRecord& sent) {
+  const WrittenRecord& stored = history_.records[first];
+  if (writes_[first].producer != pending.producer ||
+      writes_[first].sequence != pending.parts.at({sent.at.topic, sent.at.partition}).sequence)
     return;
   if (stored.timestamp_ms == sent.timestamp_ms && stored.key == sent.key && stored.value == sent.value) {
-    if (!std::exchange(first.is_acknowledged, true)) stored.request = pending.request;
+    acknowledge(first, pending);
   } else if (stored.state == WriteState::aborted) {
     transactions_[pending.producer].mistaken_retries.push_back(history_.mistaken_retries.size());
     history_.mistaken_retries.emplace_back(sent).state = WriteState::open;
@@ -371,22 +390,46 @@ void KafkaTap::note_replication(const std::string& topic) {
                                  controller::allows_unclean(*image, *state)};
 }
 
+// A deposed leader reports a loss when it appends, and by then its successor may have records at those
+// offsets.
 void KafkaTap::on_log_loss(const events::LogLoss& event) {
-  using broker::replicated::LossCause;
-  if (event.has_grown) return;
   const broker::replicated::Loss& loss = event.loss;
-  bool acknowledged = false;
-  // The new leader gives these offsets to other records.
+  losses_[event.number].loss = loss;
+  const auto topic_id = topic_ids_.find({loss.topic, loss.partition});
+  if (topic_id != topic_ids_.end() && topic_id->second != loss.topic_id) return;
   for (auto one = written_.lower_bound({loss.topic, loss.partition, loss.begin});
-       one != written_.end() && one->first.topic == loss.topic && one->first.partition == loss.partition;
-       one = written_.erase(one)) {
-    WrittenRecord& record = history_.records[one->second.record];
-    if (record.state == WriteState::aborted) continue;
-    record.state = WriteState::lost;
-    if (!one->second.is_acknowledged) vanished_.insert(one->second.record);
-    acknowledged = acknowledged || one->second.is_acknowledged;
+       one != written_.end() && one->first.topic == loss.topic && one->first.partition == loss.partition;) {
+    const std::int32_t epoch = writes_[one->second].leader_epoch;
+    const bool is_lost = epoch < 0 ? !event.has_grown : epoch <= loss.leader_epoch;
+    if (is_lost) lose(one->second, event.number);
+    one = is_lost ? written_.erase(one) : std::next(one);
   }
-  if (!acknowledged) return;
+}
+
+// Whatever a leader appends after it has been replaced is lost before it counts as stored.
+std::optional<std::int64_t> KafkaTap::loss_of(const events::Stored& stored) const {
+  const broker::PartitionIdentity& log = stored.leader.identity();
+  for (const auto& [number, known] : losses_) {
+    const broker::replicated::Loss& loss = known.loss;
+    if (loss.topic_id == log.topic_id && loss.partition == log.index &&
+        loss.leader_epoch == stored.entry.header.leader_epoch &&
+        loss.begin <= stored.entry.header.base_offset && stored.leader.leader_epoch() == loss.leader_epoch)
+      return number;
+  }
+  return std::nullopt;
+}
+
+void KafkaTap::lose(std::size_t record, std::int64_t loss) {
+  if (history_.records[record].state == WriteState::aborted) return;
+  history_.records[record].state = WriteState::lost;
+  writes_[record].loss = loss;
+  if (writes_[record].is_acknowledged) add_loss(losses_.at(loss));
+}
+
+void KafkaTap::add_loss(KnownLoss& known) {
+  using broker::replicated::LossCause;
+  if (std::exchange(known.is_in_history, true)) return;
+  const broker::replicated::Loss& loss = known.loss;
   LogLoss::Cause cause = LogLoss::Cause::not_flushed;
   if (loss.cause == LossCause::not_replicated) cause = LogLoss::Cause::not_replicated;
   if (loss.cause == LossCause::unclean_election) cause = LogLoss::Cause::unclean_election;
@@ -409,15 +452,16 @@ void KafkaTap::end_transaction(const OpenTransaction& transaction, WriteState st
 }
 
 void KafkaTap::on_transaction_decided(const events::TransactionDecided& decided) {
-  const auto [id, epoch] = decided.producer;
+  if (decided.of_kafka == nullptr) return;
+  const auto [id, epoch] = decided.of_kafka->producer;
   const auto first = transactions_.lower_bound({id, -1});
-  const auto end = transactions_.upper_bound(decided.producer);
+  const auto end = transactions_.upper_bound({id, epoch});
   for (auto one = first; one != end; ++one) {
     const bool is_committed = decided.commits && one->first.second == epoch;
     end_transaction(one->second, is_committed ? WriteState::committed : WriteState::aborted);
   }
   transactions_.erase(first, end);
-  if (!decided.commits) aborted_epochs_[id] = decided.decision.producer.epoch;
+  if (!decided.commits) aborted_epochs_[id] = decided.of_kafka->decision.producer.epoch;
 }
 
 void KafkaTap::finish() {
@@ -427,8 +471,11 @@ void KafkaTap::finish() {
     if (aborted != aborted_epochs_.end() && producer.second < aborted->second)
       end_transaction(transaction, WriteState::aborted);
   }
-  for (const std::size_t index : vanished_)
-    history_.records.erase(history_.records.begin() + static_cast<std::ptrdiff_t>(index));
+  // Nobody misses a lost record that was never acknowledged.
+  for (std::size_t index = writes_.size(); index-- > 0;) {
+    if (writes_[index].loss && !writes_[index].is_acknowledged)
+      history_.records.erase(history_.records.begin() + static_cast<std::ptrdiff_t>(index));
+  }
   for (const auto& [id, write] : earlier_) add_dropped(write);
   for (const auto& [connection, write] : pending_) add_dropped(write);
 }

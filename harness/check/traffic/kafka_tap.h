@@ -9,6 +9,7 @@
 #include "harness/check/traffic/history.h"
 #include "harness/core/simulation/simulated_cluster.h"
 #include "sim/broker/events.h"
+#include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/kafka/events.h"
@@ -42,6 +43,12 @@ class KafkaTap final : public Observer {
  private:
   using Place = wt::traffic::Place;
   using Producer = wt::traffic::Producer;
+  // One partition of a Produce.
+  struct Part {
+    std::int32_t sequence = 0;          // of its first batch
+    std::vector<std::size_t> sent{};    // its places in Pending::records
+    std::vector<std::size_t> stored{};  // the records that it has added to the history
+  };
   // What the latest request of a connection has asked for. A connection has one in progress at a time.
   struct Pending {
     std::size_t request = 0;
@@ -52,7 +59,7 @@ class KafkaTap final : public Observer {
     std::set<Place> wanted_ends;  // of a ListOffsets
     std::string member_id;
     Producer producer = {-1, -1};
-    std::map<Place, std::int32_t> sequences;  // of the first batch
+    std::map<Place, Part> parts;
     std::set<Place> unstored;
     bool is_one_way = false;  // It is a Produce with acks=0.
     bool is_over = false;
@@ -63,10 +70,15 @@ class KafkaTap final : public Observer {
     std::vector<std::size_t> mistaken_retries;
   };
   struct Written {
-    std::size_t record = 0;
     Producer producer;
     std::int32_t sequence = 0;
-    bool is_acknowledged = false;  // Its producer relies on it, which one with acks=0 does at once.
+    std::int32_t leader_epoch = -1;      // It is -1 if only a response has told of the record.
+    bool is_acknowledged = false;        // Its producer relies on it, which one with acks=0 does at once.
+    std::optional<std::int64_t> loss{};  // the number of the one that has taken it
+  };
+  struct KnownLoss {
+    broker::replicated::Loss loss;
+    bool is_in_history = false;
   };
   struct Assignment {
     std::set<Place> current;
@@ -80,8 +92,12 @@ class KafkaTap final : public Observer {
   void take_commit(const wt::traffic::Commit& commit, Pending& pending);
   void take_share_commit(const wt::traffic::ShareCommit& commit, Pending& pending);
   void note_replication(const std::string& topic);
-  void add_records(Pending& pending, const Place& place, std::int64_t base, bool is_acknowledged);
-  void compare_with_retry(Written& first, const Pending& pending, const WrittenRecord& sent);
+  void add_records(Pending& pending, const Place& place, std::int64_t base, const events::Stored* stored);
+  void compare_with_retry(std::size_t first, const Pending& pending, const WrittenRecord& sent);
+  void acknowledge(std::size_t record, const Pending& pending);
+  std::optional<std::int64_t> loss_of(const events::Stored& stored) const;
+  void lose(std::size_t record, std::int64_t loss);
+  void add_loss(KnownLoss& known);
   void add_commit(const Pending& pending, const Place& place, std::int64_t offset);
   void finish_shares(const std::string& group, const Place& place,
                      const std::vector<kafka::Acknowledgement>& ranges);
@@ -94,13 +110,13 @@ class KafkaTap final : public Observer {
   History& history_;
   cluster::commands::RecordCodecs codecs_{cluster_};
   std::size_t last_handled_ = 0;
-  std::map<std::uint64_t, Pending> pending_;  // by connection
-  std::map<RecordPosition, Written> written_;
+  std::map<std::uint64_t, Pending> pending_;       // by connection
+  std::vector<Written> writes_;                    // one for each record of the history
+  std::map<RecordPosition, std::size_t> written_;  // the records that no log has lost
+  std::map<std::int64_t, KnownLoss> losses_;       // by number
   std::map<Place, Uuid> topic_ids_;
   // Earlier writes that a log may still take, by connection and correlation id.
   std::map<std::pair<std::uint64_t, std::int32_t>, Pending> earlier_;
-  // A log has lost these records, which nobody had acknowledged.
-  std::set<std::size_t, std::greater<>> vanished_;
   std::map<std::pair<std::string, Place>, std::int64_t> told_ends_;  // by client id
   std::map<Producer, OpenTransaction> transactions_;
   std::map<std::int64_t, std::int16_t> aborted_epochs_;  // where the latest abort has left each producer id

@@ -128,7 +128,8 @@ void PulsarTap::on_pulsar_response(const events::PulsarResponse& event) {
     send->handled = true;
   } else if (const auto message = command_in<pulsar::CommandMessage>(*frame)) {
     const auto consumer = link->second.consumers.find(message->consumer_id);
-    if (consumer == link->second.consumers.end()) return;
+    if (consumer == link->second.consumers.end() || !simulated_.streams().has_client(event.connection))
+      return;
     Delivery& delivery = history_.deliveries.emplace_back();
     delivery.request = consumer->second.request;
     const std::string& topic = requests[delivery.request].topics.front();
@@ -142,9 +143,9 @@ void PulsarTap::on_pulsar_response(const events::PulsarResponse& event) {
   }
 }
 
-void PulsarTap::add_messages(const std::string& topic) {
+void PulsarTap::add_messages(const std::string& topic, StoredEntries& entries) {
   StoredRecords stored = read_stored_records(simulated_, topic);
-  deleted_.add_to(stored.records, topic);
+  entries.add_unread(stored.records, topic);
   const controller::ImagePtr image = simulated_.cluster().image();
   const bool is_deleted = image != nullptr && image->topic(topic) == nullptr;
   if (!stored.complete && !is_deleted)
@@ -169,7 +170,7 @@ void PulsarTap::add_messages(const std::string& topic) {
   }
 }
 
-void PulsarTap::finish() {
+void PulsarTap::finish(StoredEntries& entries) {
   std::set<std::string> written;
   std::set<std::string> read;
   for (const ClientRequest& request : history_.requests) {
@@ -183,7 +184,7 @@ void PulsarTap::finish() {
     for (const cluster::SubscriptionView& view : cluster::taken_together(*subscriptions))
       history_.backlogs[{topic, view.name}] = view.backlog;
   }
-  for (const std::string& topic : written) add_messages(topic);
+  for (const std::string& topic : written) add_messages(topic, entries);
   for (const auto& [transaction, topic, partition, sequence_id] : transactional_sends_) {
     const std::optional<cluster::PartitionView> view = simulated_.cluster().partition(topic, partition);
     if (view && view->decided < view->hw) history_.blocked_topics.insert(topic);

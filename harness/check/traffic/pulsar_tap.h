@@ -5,8 +5,8 @@
 #include <set>
 #include <tuple>
 
-#include "harness/check/traffic/deleted_messages.h"
 #include "harness/check/traffic/history.h"
+#include "harness/check/traffic/stored_entries.h"
 #include "harness/core/simulation/simulated_cluster.h"
 #include "sim/traffic/pulsar_commands.h"
 
@@ -21,7 +21,7 @@ class PulsarTap final : public Observer {
   // A fault rule has acted on the last command, which is a SEND.
   void on_hit();
   // Adds the messages that the cluster has stored, and its backlogs. The run must be over.
-  void finish();
+  void finish(StoredEntries& entries);
 
  private:
   struct Endpoint {
@@ -37,11 +37,10 @@ class PulsarTap final : public Observer {
   void take_send(const wt::traffic::PulsarSend& send, const Slice& message, std::int32_t partition,
                  ClientRequest& request);
   std::vector<WrittenRecord> records_of(std::size_t send) const;
-  void add_messages(const std::string& topic);
+  void add_messages(const std::string& topic, StoredEntries& entries);
 
   SimulatedCluster& simulated_;
   History& history_;
-  DeletedMessages deleted_{simulated_.cluster()};
   std::map<std::uint64_t, Link> links_;
   // The transaction, topic, partition and sequence id of each transactional SEND.
   std::set<std::tuple<std::string, std::string, std::int32_t, std::uint64_t>> transactional_sends_;

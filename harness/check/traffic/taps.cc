@@ -28,9 +28,8 @@ void add_loaded_records(SimulatedCluster& simulated, History& history) {
 
 Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
     : simulated_(simulated), planned_rules_(planned_rules) {
-  if (simulated_.cluster().options().pulsar) foreign_transactions_.emplace(simulated_.kernel(), history_);
+  if (simulated_.cluster().options().pulsar) entries_.emplace(simulated_.cluster(), history_);
   Observers& observers = simulated_.kernel().observers();
-  observations_.emplace_back(observers, writes_);
   observations_.emplace_back(observers, kafka_);
   observations_.emplace_back(observers, pulsar_);
   observations_.emplace_back(observers, *this);
@@ -61,8 +60,7 @@ History& Taps::stop() {
   if (observations_.empty()) return history_;
   observations_.clear();
   Kernel& kernel = simulated_.kernel();
-  if (foreign_transactions_) foreign_transactions_->finish();
-  foreign_transactions_.reset();
+  if (entries_) entries_->mark_foreign_aborts();
   history_.end_ns = kernel.now() - kernel.epoch();
   history_.wall_start_ns = kernel.epoch();
   history_.wall_end_ns = kernel.now();
@@ -76,7 +74,7 @@ History Taps::finish() {
     return std::move(history_);
   }
   kafka_.finish();
-  pulsar_.finish();
+  if (entries_) pulsar_.finish(*entries_);
   add_loaded_records(simulated_, history_);
   if (const controller::ImagePtr image = simulated_.cluster().image())
     image->for_each_topic([&](const controller::TopicState& topic) {

@@ -3,7 +3,6 @@
 
 #include <list>
 
-#include "harness/check/traffic/foreign_transactions.h"
 #include "harness/check/traffic/kafka_tap.h"
 #include "harness/check/traffic/pulsar_tap.h"
 #include "sim/faults/events.h"
@@ -32,10 +31,11 @@ class Taps final : public Observer {
   const std::size_t planned_rules_;
   std::set<std::uint64_t> later_rules_;
   History history_;
-  wt::traffic::Writes writes_;
+  // These two go on while the logs are read at the end.
+  wt::traffic::Writes writes_{simulated_.kernel()};
+  std::optional<StoredEntries> entries_;  // Only a cluster with Pulsar needs them.
   KafkaTap kafka_{simulated_.cluster(), history_};
   PulsarTap pulsar_{simulated_, history_};
-  std::optional<ForeignTransactions> foreign_transactions_;
   std::list<Observation> observations_;  // They end with the history.
 };
 

@@ -36,7 +36,7 @@ void AbortedReads::note_aborted(const std::string& who, const broker::Partition&
                    absl::StrCat(
                        who, " has received ", offsets_text(found.from, found.end - found.from), " of ", name,
                        " from a transaction that was aborted: its isolation.level is read_uncommitted."),
-                   {name},
+                   {log.identity()},
                    0,
                    "flow.aborted"});
 }

@@ -154,7 +154,7 @@ void DefectTraces::follow_watermarks(const kafka::RequestContext& request, kafka
                          absl::StrCat(client_text(client), " ", outcome_of(failed.mapped()),
                                       " for the start of ", partition, ", and then its end"),
                          client_defect::kWrongLowWatermark, now_ns);
-    trouble.partitions = {partition};
+    trouble.partitions.emplace_back(asked.place.first, asked.place.second);
   }
 }
 
@@ -190,7 +190,7 @@ void DefectTraces::on_append(const events::Append& event) {
       absl::StrCat(client_text(call.client), " ", outcome_of(call), " for its first batch to ", partition,
                    ", and its next one was stored at offset ", entry.header.base_offset, " without it"),
       client_defect::kLosesFirstBatch, call.time_ns);
-  trouble.partitions = {partition};
+  trouble.partitions = {event.leader.identity()};
 }
 
 // --- Pulsar ---

@@ -74,7 +74,7 @@ class Diagnosis::Examination {
       found_.add(std::to_string(loss.end - loss.begin),
                  {Trouble::Kind::lost,
                   loss_text(loss) + "." + (careless.empty() ? "" : " " + careless + " writes with acks=0."),
-                  {absl::StrCat(loss.topic, "-", loss.partition)}});
+                  {TroubledPartition(loss.topic, loss.partition)}});
     }
   }
 
@@ -127,7 +127,7 @@ class Diagnosis::Examination {
     const std::string lack =
         topic == nullptr ? "" : kafka::lack_of_replicas(*image_, *topic, log.identity().index);
     if (lack.empty()) return;
-    found_.affect(Trouble::Kind::leader, "replicas", log.identity().name(), [&] {
+    found_.affect(Trouble::Kind::leader, "replicas", log.identity(), [&] {
       return absl::StrCat("Consumers cannot read ",
                           offsets_text(log.high_watermark(), log.log_end_offset() - log.high_watermark()),
                           ", because ", lack, ".");
@@ -169,7 +169,7 @@ class Diagnosis::Examination {
     if (runs && leader_log(cluster_, topic, number) != nullptr) return;
     const std::string name = absl::StrCat(topic.name, "-", number);
     if (state.leader < 0) {
-      found_.affect(Trouble::Kind::leader, "", name, [&] {
+      found_.affect(Trouble::Kind::leader, "", {topic.name, number}, [&] {
         const auto since = history_.leaderless_since_ns.find(name);
         const std::string duration =
             since == history_.leaderless_since_ns.end() ? "" : lasting(since->second);
@@ -186,7 +186,7 @@ class Diagnosis::Examination {
     if (runs &&
         now_ns_ - unchanged_since(name, state.leader_epoch, history_.metadata_changed_ns) < opening_ns)
       return;
-    found_.affect(Trouble::Kind::leader, std::to_string(state.leader), name, [&] {
+    found_.affect(Trouble::Kind::leader, std::to_string(state.leader), {topic.name, number}, [&] {
       return absl::StrCat(name, " has no working leader: ",
                           runs ? absl::StrCat("broker ", state.leader, " has not opened its log")
                                : condition_of(state, state.leader),
@@ -209,7 +209,7 @@ class Diagnosis::Examination {
       const TimeNs since_ns = unchanged_since("lso " + name, lso, std::min(known_ns, now_ns_));
       if (now_ns_ - since_ns < patience_.held_ns) continue;
       found_.affect(
-          Trouble::Kind::lso, holder.words, name,
+          Trouble::Kind::lso, holder.words, log->identity(),
           [&] {
             const std::string duration = lasting(since_ns);
             return absl::StrCat("The LSO of ", name, duration.empty() ? " is" : " has been",
@@ -347,7 +347,7 @@ class Diagnosis::Examination {
     std::int64_t from = std::max(position.offset, log.log_start_offset());
     const bool is_awaited = is_awaited_group(group.group);
     if (const std::string_view left = is_awaited ? harmless_lag(log, position.offset) : ""; !left.empty()) {
-      found_.affect(Trouble::Kind::group, "marker " + group.group, log.identity().name(), [&] {
+      found_.affect(Trouble::Kind::group, "marker " + group.group, log.identity(), [&] {
         return absl::StrCat("The group ", group.group, " has a lag of ",
                             log.high_watermark() - position.offset, " in ", log.identity().name(), ", but ",
                             std::string(left), ", which a consumer need not commit.");
@@ -387,15 +387,17 @@ class Diagnosis::Examination {
         absl::StrCat(log.high_watermark() - from, cut_off == nullptr ? "" : " cut off");
     // A scenario's client may repeat the commit, so a trouble that consists of nothing else is advice.
     const std::string subject = is_known_by_fault ? "commit " + group.group : group.group;
-    found_.affect({Trouble::Kind::group, subject, is_known_by_fault ? kAdvice : "", name, extent}, [&] {
-      return absl::StrCat(
-          "The group ", group.group, " has made no progress in ", name, lasting(since_ns), ": it ",
-          group.members.empty() ? "has no members and " : "",
-          position.offset < 0 ? "has no committed offset" : absl::StrCat("is at offset ", position.offset),
-          ", and the HW is ", log.high_watermark(), ".", failed_commit_text(group.group, cut_off),
-          has_left && !is_awaited ? departure_text(past.left_ns)
-                                  : gone_holder_text(group.group, log, since_ns));
-    });
+    found_.affect(
+        {Trouble::Kind::group, subject, is_known_by_fault ? kAdvice : "", log.identity(), extent}, [&] {
+          return absl::StrCat("The group ", group.group, " has made no progress in ", name, lasting(since_ns),
+                              ": it ", group.members.empty() ? "has no members and " : "",
+                              position.offset < 0 ? "has no committed offset"
+                                                  : absl::StrCat("is at offset ", position.offset),
+                              ", and the HW is ", log.high_watermark(), ".",
+                              failed_commit_text(group.group, cut_off),
+                              has_left && !is_awaited ? departure_text(past.left_ns)
+                                                      : gone_holder_text(group.group, log, since_ns));
+        });
   }
 
   std::string failed_commit_text(const std::string& group, const CutOffCommits::CutOff* cut_off) const {
@@ -488,8 +490,8 @@ class Diagnosis::Examination {
     const std::string cut_off = parts_.subscription_flows_.cut_off_text(log, subscription.name(),
                                                                         subscription.cursor().acks().mark());
     const Condition condition{Trouble::Kind::subscription,
-                              absl::StrCat(log.identity().topic, " ", subscription.name()), "", name,
-                              absl::StrCat(backlog, cut_off.empty() ? "" : " cut off")};
+                              absl::StrCat(log.identity().topic, " ", subscription.name()), "",
+                              log.identity(), absl::StrCat(backlog, cut_off.empty() ? "" : " cut off")};
     found_.affect(condition, [&] {
       const std::string subject = absl::StrCat("The subscription ", subscription.name(), " to ", name);
       if (is_blocked)

@@ -17,23 +17,23 @@ std::string entries_text(std::int64_t first, std::int64_t count) {
                     : absl::StrCat("entries ", first, " to ", first + count - 1);
 }
 
-void FlowNotes::add_skip(const std::string& who, const std::string& partition, const Lapse& skip) {
+void FlowNotes::add_skip(const std::string& who, const TroubledPartition& partition, const Lapse& skip) {
   add(who, {Trouble::Kind::silent,
             absl::StrCat(who, " has skipped ", range_text_(skip.from, skip.end - skip.from), " of ",
-                         partition, ": ", skip.cause, "."),
+                         partition.name(), ": ", skip.cause, "."),
             {partition},
             skip.time_ns,
             absl::StrCat("flow.skipped.", skip.word)});
 }
 
-void FlowNotes::add_repeat(const std::string& who, const std::string& partition, std::optional<Lapse>& repeat,
-                           std::int64_t from, std::int64_t end) {
+void FlowNotes::add_repeat(const std::string& who, const TroubledPartition& partition,
+                           std::optional<Lapse>& repeat, std::int64_t from, std::int64_t end) {
   if (!repeat) return;
   if (std::max(from, repeat->from) < std::min(end, repeat->end)) {
     add(who, {Trouble::Kind::repeated,
               absl::StrCat(who, " has received ",
                            range_text_(repeat->from, std::min(end, repeat->end) - repeat->from), " of ",
-                           partition, " again: ", repeat->cause, "."),
+                           partition.name(), " again: ", repeat->cause, "."),
               {partition},
               repeat->time_ns,
               absl::StrCat("flow.repeated.", repeat->word)});

@@ -31,10 +31,10 @@ class FlowNotes {
 
   explicit FlowNotes(RangeText range_text) : range_text_(range_text) {}
 
-  void add_skip(const std::string& who, const std::string& partition, const Lapse& skip);
+  void add_skip(const std::string& who, const TroubledPartition& partition, const Lapse& skip);
   // The reader has received [from, end), which is noted as far as it lies in `repeat`. That ends with its
   // range.
-  void add_repeat(const std::string& who, const std::string& partition, std::optional<Lapse>& repeat,
+  void add_repeat(const std::string& who, const TroubledPartition& partition, std::optional<Lapse>& repeat,
                   std::int64_t from, std::int64_t end);
   // The trouble has one partition. It replaces an earlier one with the same reader and `error`.
   void add(const std::string& who, Trouble trouble);
@@ -48,7 +48,8 @@ class FlowNotes {
   };
 
   RangeText range_text_;
-  std::map<std::tuple<std::string, std::string, std::string>, Note> notes_;  // by reader, error and partition
+  std::map<std::tuple<std::string, std::string, TroubledPartition>, Note>
+      notes_;  // with the reader and the error
 };
 
 }  // namespace wt::harness::diagnosis

@@ -35,17 +35,16 @@ void ForgottenBatches::on_out_of_order_batch(const events::OutOfOrderBatch& even
       first.offsets.emplace(wt::traffic::retry_key(*entry), entry->header.base_offset);
   }
   notes_.add_certain(
-      place.name(),
-      {.kind = Trouble::Kind::refused,
-       .writer = std::string(event.sender.client_id),
-       .text = absl::StrCat(
-           client_text(event.sender.client_id),
-           " got OUT_OF_ORDER_SEQUENCE_NUMBER for its retry of a batch that is stored at offset ",
-           original->base_offset, " of ", place.name(), ": broker ", place.broker,
-           " has restarted and, like Kafka, knows only a producer's last batch. That cannot "
-           "happen with max.in.flight.requests.per.connection=1."),
-       .error = "OUT_OF_ORDER_SEQUENCE_NUMBER",
-       .time_ns = leader.kernel().now()});
+      place, {.kind = Trouble::Kind::refused,
+              .writer = std::string(event.sender.client_id),
+              .text = absl::StrCat(
+                  client_text(event.sender.client_id),
+                  " got OUT_OF_ORDER_SEQUENCE_NUMBER for its retry of a batch that is stored at offset ",
+                  original->base_offset, " of ", place.name(), ": broker ", place.broker,
+                  " has restarted and, like Kafka, knows only a producer's last batch. That cannot "
+                  "happen with max.in.flight.requests.per.connection=1."),
+              .error = "OUT_OF_ORDER_SEQUENCE_NUMBER",
+              .time_ns = leader.kernel().now()});
 }
 
 void ForgottenBatches::on_append(const events::Append& event) {

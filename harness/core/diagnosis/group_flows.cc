@@ -103,8 +103,9 @@ std::int64_t GroupFlows::add_outside(const FetchedPart& read, const broker::Part
 void GroupFlows::on_log_loss(const events::LogLoss& event) {
   if (event.has_grown) return;
   const broker::replicated::Loss& loss = event.loss;
-  if (loss.topic == "__consumer_offsets" && loss.committed_end > loss.begin)
-    commits_lost_ns_ = cluster_.kernel().now();
+  // Nobody has read what was never committed, and the next leader may already have served those offsets.
+  if (loss.committed_end == loss.begin) return;
+  if (loss.topic == "__consumer_offsets") commits_lost_ns_ = cluster_.kernel().now();
   const std::uint64_t partition = subject_key(loss.topic, loss.partition);
   for (auto one = flows_.lower_bound({partition, 0}); one != flows_.end() && one->first.first == partition;
        ++one) {
@@ -190,7 +191,20 @@ void GroupFlows::on_committed(const events::Committed& committed) {
       flows_.find({subject_key(committed.place.first, committed.place.second), hash_text(committed.group)});
   if (found == flows_.end()) return;
   Flow& flow = found->second;
-  if (!committed.is_aborted) {
+  if (committed.outcome == events::Committed::Outcome::unknown) {
+    flow.commits = {};
+    flow.aborted.reset();
+    const std::string who = consumer_text(std::string(committed.group), "");
+    const TroubledPartition partition(committed.place.first, committed.place.second);
+    return notes_.add(who, {Trouble::Kind::silent,
+                            absl::StrCat(who, " is not judged in ", partition.name(),
+                                         ": too many transactions were open to follow its offset ",
+                                         committed.offset, " to the end of its own."),
+                            {partition},
+                            cluster_.kernel().now(),
+                            "flow.not_judged"});
+  }
+  if (committed.outcome == events::Committed::Outcome::committed) {
     note_passed_abort(flow, committed);
     return flow.commits.see(committed.offset);
   }
@@ -216,7 +230,7 @@ void GroupFlows::note_passed_abort(Flow& flow, const events::Committed& committe
                   " without fetching that again after the transaction ", lapse.cause, " was aborted",
                   at(lapse.time_ns),
                   ". Unless its consumer has kept that input and processed it again, the output is missing."),
-              {name},
+              {log->identity()},
               lapse.time_ns,
               "flow.skipped.abort"});
 }
@@ -365,11 +379,14 @@ std::optional<Lapse> GroupFlows::judge_position(Flow& flow, const FetchedPart& r
 }
 
 void GroupFlows::note_sent(const FetchedPart& read, const std::string& group) {
-  const auto found = flows_.find({subject_key(read.topic, read.partition), hash_text(group)});
-  if (found == flows_.end()) return;
-  Flow& flow = found->second;
-  flow.sent_again_from = std::min(flow.sent_again_from, read.offset);
-  if (flow.aborted) flow.aborted->end = std::min(flow.aborted->end, read.offset);
+  const std::uint64_t partition = subject_key(read.topic, read.partition);
+  const bool is_any = group == wt::traffic::kAnyGroup;
+  const auto end = flows_.upper_bound({partition, is_any ? UINT64_MAX : hash_text(group)});
+  for (auto one = flows_.lower_bound({partition, is_any ? 0 : hash_text(group)}); one != end; ++one) {
+    Flow& flow = one->second;
+    flow.sent_again_from = std::min(flow.sent_again_from, read.offset);
+    if (flow.aborted) flow.aborted->end = std::min(flow.aborted->end, read.offset);
+  }
 }
 
 void GroupFlows::add_read(const FetchedPart& read, UnnamedEnd unnamed_end) {
@@ -390,10 +407,10 @@ void GroupFlows::add_read(const FetchedPart& read, UnnamedEnd unnamed_end) {
   std::optional<Lapse> skip = judge_position(flow, read, *log, unnamed_end);
   if (skip) skip->from = std::max(skip->from, log->log_start_offset());
   if (skip && may_hold_record(*log, skip->from, skip->end, read.isolation))
-    notes_.add_skip(consumer_text(read.group, read.client), log->identity().name(), *skip);
+    notes_.add_skip(consumer_text(read.group, read.client), log->identity(), *skip);
   if (flow.repeat && may_hold_record(*log, read.offset, std::min(read.end, flow.repeat->end), read.isolation))
-    notes_.add_repeat(consumer_text(read.group, read.client), log->identity().name(), flow.repeat,
-                      read.offset, read.end);
+    notes_.add_repeat(consumer_text(read.group, read.client), log->identity(), flow.repeat, read.offset,
+                      read.end);
   if (read.end > read.offset && read.isolation == Isolation::read_uncommitted)
     aborted_.add_read(read.group, read.client, *log, read.offset, read.end);
   flow.first = flow.first < 0 ? read.offset : std::min(flow.first, read.offset);

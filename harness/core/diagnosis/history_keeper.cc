@@ -170,7 +170,7 @@ void HistoryKeeper::on_dead_letters(const events::DeadLetters& letters) {
                     absl::StrCat(subject, counted(mishap.records, "dead letter"), " for ", topic,
                                  mishap.records > 1 ? ", the latest" : "", at(now()), " (",
                                  std::string(kafka::error_name(letters.error)), ")."),
-                    {letters.source.name()}};
+                    {letters.source}};
 }
 
 // --- fences ---
@@ -245,7 +245,7 @@ void HistoryKeeper::on_pulsar_fence(const events::PulsarFence& fence) {
   mishap_of(subject).trouble = {Trouble::Kind::fenced,
                                 absl::StrCat("The Pulsar producer ", name, " was fenced", at(now()), " on ",
                                              partition, " by ", successor_text(fence.successor), "."),
-                                {partition}};
+                                {fence.leader.identity()}};
 }
 
 }  // namespace wt::harness::diagnosis

@@ -57,7 +57,7 @@ void IdleMembers::find_holders(const std::string& id, const Membership& membersh
       const auto held = std::ranges::find_if(
           other.partitions, [&member](const auto& one) { return member.topics.contains(one.first); });
       if (held == other.partitions.end()) continue;
-      idle->second.held = absl::StrCat(held->first, "-", held->second);
+      idle->second.held = {held->first, held->second};
       idle->second.holder = other.client;
       break;
     }
@@ -66,9 +66,9 @@ void IdleMembers::find_holders(const std::string& id, const Membership& membersh
 
 // WaitingMembers explains the partitions that nobody holds.
 std::string IdleMembers::cause_of(const Group& group, const Idle& idle) const {
-  if (!idle.held.empty())
+  if (!idle.held.topic.empty())
     return group.has_received ? absl::StrCat("a partition has one reader in a group, and another member (",
-                                             idle.holder, ") holds ", idle.held)
+                                             idle.holder, ") holds ", idle.held.name())
                               : "";
   const controller::ImagePtr image = cluster_.image();
   const auto exists = [&image](const std::string& topic) { return image->topic(topic) != nullptr; };
@@ -90,7 +90,7 @@ void IdleMembers::examine(const Patience& patience, Findings& found) const {
       // In a cluster that tests share, the member may be that of an earlier test.
       if (idle.left_ns != kNever_ns)
         trouble.text += " It left the group at " + moment_text(idle.left_ns, cluster_.kernel().epoch()) + ".";
-      if (!idle.held.empty()) trouble.partitions.push_back(idle.held);
+      if (!idle.held.topic.empty()) trouble.partitions.push_back(idle.held);
       found.add(id, std::move(trouble));
       break;
     }

@@ -34,7 +34,7 @@ class IdleMembers {
     TimeNs since_ns = 0;
     TimeNs left_ns = kNever_ns;
     std::optional<std::set<std::string>> topics{};  // They are unknown without a Membership.
-    std::string held{};                             // A partition of those topics that another member has.
+    TroubledPartition held{};                       // A partition of those topics that another member has.
     std::string holder{};
   };
   struct Group {

@@ -161,7 +161,7 @@ void Readers::add_outside(const FetchedPart& read, bool has_read) {
     return;
   }
   TroubleHistory::Mishap& mishap = remembered(history_.mishaps, absl::StrCat("outside ", name, " ", who));
-  mishap = {cluster_.kernel().now(), {Trouble::Kind::silent, std::move(text), {name}}};
+  mishap = {cluster_.kernel().now(), {Trouble::Kind::silent, std::move(text), {log->identity()}}};
 }
 
 bool Readers::is_connected(const Consumer& consumer) const {
@@ -243,7 +243,7 @@ void Readers::examine_schemas(const Name& name, const Consumer& consumer, const 
         pulsar_data_for_registry(cluster_, *log, run.first, run.end, patience.held_ns == kAtTheEnd.held_ns);
     if (cause.empty()) continue;
     found.affect(
-        Trouble::Kind::silent, "schema\n" + who, log->identity().name(),
+        Trouble::Kind::silent, "schema\n" + who, log->identity(),
         [&] { return absl::StrCat(who, " ", cause, "."); }, consumer.last_ns, kAdvice);
   }
 }
@@ -264,7 +264,7 @@ void Readers::examine(const Patience& patience, Findings& found) {
       // A group with a committed offset is older than this consumer.
       const char* const beginner = start.commit >= 0 && !name.group.empty() ? "its consumer" : "it";
       found.affect(
-          Trouble::Kind::silent, name.group + "\n" + name.client, log->identity().name(),
+          Trouble::Kind::silent, name.group + "\n" + name.client, log->identity(),
           [&] {
             return absl::StrCat(consumer_text(name.group, consumer.client), " has received nothing since ",
                                 beginner, " began at ",

@@ -179,8 +179,8 @@ void Refusals::examine(const Patience& patience, Findings& found) const {
       continue;
     }
     found.affect(
-        Trouble::Kind::refused, call, streak->place(), [&] { return sentence(*streak); }, streak->first_ns,
-        streak->error);
+        Trouble::Kind::refused, call, {streak->subject, streak->partition}, [&] { return sentence(*streak); },
+        streak->first_ns, streak->error);
   }
 }
 

@@ -32,7 +32,7 @@ void Resends::on_doubtful_publish(const events::DoubtfulPublish& publish) {
     first = publish.ordinal;
     return;
   }
-  notes_.add_certain(partition,
+  notes_.add_certain(publish.leader.identity(),
                      {.writer = name,
                       .text = resent_text(name, partition,
                                           absl::StrCat("as the entries ", *first, " and ", publish.ordinal)),
@@ -51,7 +51,7 @@ void Resends::on_deduplicated_publish(const events::DeduplicatedPublish& publish
       absl::StrCat(partition, " has dropped ", counted(++mishap.records, "send"), " of the Pulsar producer ",
                    name, " as a duplicate: the sequence id was ", publish.sequence_id,
                    ", and that name has already stored ", publish.stored_sequence_id, "."),
-      {partition}};
+      {publish.leader.identity()}};
 }
 
 void Resends::on_fault_hit(const events::FaultHit& event) {

@@ -132,7 +132,7 @@ void Subscribers::on_backlog_eviction(const events::BacklogEviction& eviction) {
                    partition, ": they were evicted, because its backlog exceeded the quota of ",
                    eviction.limit_bytes >= 0 ? absl::StrCat(eviction.limit_bytes, " bytes.")
                                              : absl::StrCat(eviction.limit_s, " s.")),
-      {partition}};
+      {eviction.leader.identity()}};
 }
 
 void Subscribers::on_consumer_departure(const events::ConsumerDeparture& departure) {
@@ -302,9 +302,8 @@ void Subscribers::examine_deliveries(const Patience& patience, Findings& found) 
           absl::StrCat("The ", subscriber_text(name), " of the subscription ", key.second, " ");
       const auto report = [&, topic = key.first](std::int32_t number, const Note& note, const char* error) {
         found.affect(
-            Trouble::Kind::subscription, absl::StrCat(topic, "\n", who, error),
-            absl::StrCat(topic, "-", number), [&] { return absl::StrCat(who, note.cause, "."); },
-            note.since_ns, error);
+            Trouble::Kind::subscription, absl::StrCat(topic, "\n", who, error), {topic, number},
+            [&] { return absl::StrCat(who, note.cause, "."); }, note.since_ns, error);
       };
       const bool is_wrong = !consumer.wrong_deliveries.empty();
       for (const auto& [number, note] : is_wrong ? consumer.wrong_deliveries : consumer.redeliveries) {
@@ -330,7 +329,7 @@ void Subscribers::examine(const Patience& patience, Findings& found) const {
           continue;
         found.affect(
             Trouble::Kind::silent, absl::StrCat(topic, "\n", name, "\n", consumer.first),
-            absl::StrCat(topic, "-", entry.first),
+            {topic, entry.first},
             [&] {
               return absl::StrCat("The ", subscriber_text(consumer.first), " of the subscription ", name,
                                   consumer.second.has_received

@@ -82,7 +82,7 @@ void SubscriptionFlows::add_start(const broker::Partition& log, const std::strin
   lapse->from = std::max(lapse->from, log.ordinals().start);
   lapse->end = start;
   if (lapse->from < start && unread_since(log, lapse->from, true))
-    notes_.add_skip(subscription_text(name), log.identity().name(), *lapse);
+    notes_.add_skip(subscription_text(name), log.identity(), *lapse);
 }
 
 void SubscriptionFlows::add_departure(std::uint64_t partition, const std::string& name) {
@@ -160,7 +160,7 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
   }
   if (lapse.from >= move.to || acks.unacked_before(move.to) == acks.unacked_before(lapse.from)) return;
   if (move.cause == Cause::trim || unread_since(leader, lapse.from, true))
-    notes_.add_skip(subscription_text(name), leader.identity().name(), lapse);
+    notes_.add_skip(subscription_text(name), leader.identity(), lapse);
 }
 
 void SubscriptionFlows::on_process_change(const events::ProcessChange& change) {
@@ -242,6 +242,7 @@ void SubscriptionFlows::on_dispatch(const events::Dispatch& event) {
   const broker::Partition& leader = event.leader;
   const pulsar::Subscription& subscription = event.subscription;
   const std::int64_t ordinal = event.ordinal;
+  if (!cluster_.streams().has_client(event.connection)) return;
   Flow& flow = flow_of(leader, subscription.name());
   if (flow.cursor.expired() || flow.leader_epoch != leader.leader_epoch()) {
     flow.cursor = subscription.shared_cursor();
@@ -256,11 +257,12 @@ void SubscriptionFlows::on_dispatch(const events::Dispatch& event) {
         ack != flow.cut_offs.end() && !ack->second.mark_at_redelivery)
       ack->second.mark_at_redelivery = subscription.shared_cursor()->acks().mark();
   }
-  if (flow.repeat) {
-    notes_.add_repeat(subscription_text(subscription.name()), leader.identity().name(), flow.repeat, ordinal,
+  // An entry that waits behind a rule may never reach its consumer.
+  if (flow.repeat && !event.is_held) {
+    notes_.add_repeat(subscription_text(subscription.name()), leader.identity(), flow.repeat, ordinal,
                       ordinal + 1);
   }
-  if (ordinal < flow.end && shares_messages(subscription)) {
+  if (ordinal < flow.end && !event.is_held && shares_messages(subscription)) {
     flow.redeliveries.erase(flow.redeliveries.begin(),
                             flow.redeliveries.lower_bound(subscription.shared_cursor()->acks().mark()));
     count_redelivery(flow, leader, subscription.name(), ordinal, event.redeliveries);
@@ -296,7 +298,7 @@ void SubscriptionFlows::count_redelivery(Flow& flow, const broker::Partition& lo
                            has_restarted ? "the topic is unloaded or moves"
                                          : "the last consumer leaves or a part of the batch is acknowledged",
                            ", so a dead letter comes late or never."),
-              {partition},
+              {log.identity()},
               cluster_.kernel().now(),
               has_restarted ? "flow.repeated.unload" : "flow.repeated.count"});
 }
@@ -315,7 +317,7 @@ void SubscriptionFlows::note_expiry(const broker::Partition& log, const std::str
   const std::string who = subscription_text(name);
   notes_.add(who, {Trouble::Kind::silent,
                    absl::StrCat(who, " misses messages: ", text, "."),
-                   {log.identity().name()},
+                   {log.identity()},
                    flow_of(log, name).expired_entries->time_ns,
                    "flow.skipped.expiry"});
 }

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/text/text.h"
+#include "sim/broker/partition.h"
 #include "sim/kafka/server/context.h"
 #include "sim/traffic/events.h"
 
@@ -30,6 +32,9 @@ static_assert(kTroubleNames.size() == static_cast<std::size_t>(Trouble::Kind::su
 
 }  // namespace
 
+TroubledPartition::TroubledPartition(const broker::PartitionIdentity& identity)
+    : TroubledPartition(identity.topic, identity.index) {}
+
 const char* name_of(Trouble::Kind kind) {
   return kTroubleNames.at(static_cast<std::size_t>(kind)).first;
 }
@@ -45,11 +50,12 @@ bool Findings::admits(const Condition& condition) {
 }
 
 void Findings::add(const std::string& subject, Trouble trouble) {
-  const std::string partition = trouble.partitions.empty() ? "" : trouble.partitions.front();
+  const TroubledPartition partition =
+      trouble.partitions.empty() ? TroubledPartition() : trouble.partitions.front();
   if (admits({trouble.kind, subject, trouble.error, partition, ""})) troubles_.push_back(std::move(trouble));
 }
 
-Trouble& Findings::affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
+Trouble& Findings::affect(Trouble::Kind kind, const std::string& cause, const TroubledPartition& partition,
                           absl::FunctionRef<std::string()> sentence, TimeNs time_ns,
                           const std::string& error) {
   return affect({kind, cause, error, partition, ""}, sentence, time_ns);
@@ -58,15 +64,17 @@ Trouble& Findings::affect(Trouble::Kind kind, const std::string& cause, const st
 Trouble& Findings::affect(const Condition& condition, absl::FunctionRef<std::string()> sentence,
                           TimeNs time_ns) {
   if (!admits(condition)) return left_out_;
-  const std::string& partition = condition.partition;
-  const auto rank = [](std::string_view name) { return std::pair(name.starts_with("__"), name); };
+  const TroubledPartition& partition = condition.partition;
+  const auto rank = [](const TroubledPartition& one) {
+    return std::tuple<bool, const TroubledPartition&>(one.topic.starts_with("__"), one);
+  };
   const auto [place, is_new] =
       causes_.emplace(std::pair(condition.kind, condition.subject), troubles_.size());
   if (is_new) troubles_.push_back({condition.kind, "", {}, time_ns, condition.error});
   Trouble& trouble = troubles_[place->second];
   trouble.partitions.push_back(partition);
   if (rank(trouble.partitions.front()) < rank(partition)) return trouble;
-  trouble.partitions.front().swap(trouble.partitions.back());
+  std::swap(trouble.partitions.front(), trouble.partitions.back());
   trouble.text = sentence();
   return trouble;
 }
@@ -77,7 +85,7 @@ std::vector<Trouble> Findings::take() {
     const std::int64_t more = std::ssize(trouble.partitions) - 1;
     if (more > 0)
       absl::StrAppend(&trouble.text, " This also affects ",
-                      more == 1 ? trouble.partitions[1] : counted(more, "other partition"), ".");
+                      more == 1 ? trouble.partitions[1].name() : counted(more, "other partition"), ".");
   }
   return std::exchange(troubles_, {});
 }
@@ -96,7 +104,7 @@ std::vector<Trouble> abridged_troubles(std::vector<Trouble> all) {
                      std::move(next->partitions), next->time_ns});
     if (fits) continue;
     const std::string text = absl::StrCat("There are ", end - next, " more ", plural_of(kind), ".");
-    std::set<std::string> partitions;
+    std::set<TroubledPartition> partitions;
     for (; next != end; ++next) partitions.insert(next->partitions.begin(), next->partitions.end());
     out.push_back({kind, text, {partitions.begin(), partitions.end()}});
   }
@@ -161,7 +169,7 @@ cluster::json::array describe_troubles(const std::vector<Trouble>& troubles) {
     item["kind"] = name_of(trouble.kind);
     item["text"] = trouble.text;
     cluster::json::array& partitions = item["partitions"].emplace_array();
-    for (const std::string& name : trouble.partitions) partitions.emplace_back(name);
+    for (const TroubledPartition& one : trouble.partitions) partitions.emplace_back(one.name());
     out.emplace_back(std::move(item));
   }
   return out;

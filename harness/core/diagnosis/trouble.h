@@ -16,8 +16,25 @@
 namespace wt::events {
 struct Takeover;
 }
+namespace wt::broker {
+struct PartitionIdentity;
+}
 
 namespace wt::harness::diagnosis {
+
+struct TroubledPartition {
+  TroubledPartition() = default;
+  TroubledPartition(std::string its_topic, std::int32_t its_index)
+      : topic(std::move(its_topic)), index(its_index) {}
+  TroubledPartition(const broker::PartitionIdentity& identity);
+
+  std::string name() const { return topic + "-" + std::to_string(index); }
+  operator std::string() const { return name(); }
+  auto operator<=>(const TroubledPartition&) const = default;
+
+  std::string topic;
+  std::int32_t index = -1;
+};
 
 struct Trouble {
   // A diagnosis has this order. What is certainly wrong comes first, and causes stand before their effects.
@@ -37,8 +54,8 @@ struct Trouble {
   };
   Kind kind = Kind::lost;
   std::string text;
-  std::vector<std::string> partitions{};  // such as "orders-1"
-  TimeNs time_ns = 0;                     // When it began, or 0 if that is unknown. A report opens there.
+  std::vector<TroubledPartition> partitions{};
+  TimeNs time_ns = 0;  // When it began, or 0 if that is unknown. A report opens there.
   // The error that a refused client got, or a word for what has happened to records. Unlike the text, it is
   // the same for other clients.
   std::string error{};
@@ -50,7 +67,7 @@ struct Condition {
   Trouble::Kind kind = Trouble::Kind::lost;
   std::string subject;
   std::string error;
-  std::string partition;
+  TroubledPartition partition;
   std::string extent;  // such as a group's lag
   auto operator<=>(const Condition&) const = default;
 };
@@ -64,9 +81,9 @@ class Findings {
 
   // `subject` tells the trouble from others of its kind, and has no time in it.
   void add(const std::string& subject, Trouble trouble);
-  // The sentence describes a user's partition if it can, and of those the first by name. The result is valid
-  // until the next trouble is added.
-  Trouble& affect(Trouble::Kind kind, const std::string& cause, const std::string& partition,
+  // The sentence describes a user's partition if it can, and of those the first by topic and index. The
+  // result is valid until the next trouble is added.
+  Trouble& affect(Trouble::Kind kind, const std::string& cause, const TroubledPartition& partition,
                   absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0,
                   const std::string& error = "");
   Trouble& affect(const Condition& condition, absl::FunctionRef<std::string()> sentence, TimeNs time_ns = 0);

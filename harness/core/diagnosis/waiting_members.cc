@@ -189,7 +189,7 @@ void WaitingMembers::examine(const Patience& patience, Findings& found) const {
         continue;
       const std::string name = absl::StrCat(one.first.first, "-", one.first.second);
       found.affect(
-          Trouble::Kind::silent, absl::StrCat(id, "\n\n", wait.cause), name,
+          Trouble::Kind::silent, absl::StrCat(id, "\n\n", wait.cause), {one.first.first, one.first.second},
           [&] {
             return absl::StrCat(client_text(wait.client), " of the group ", id,
                                 " has not got the unread records of ", name, ": ", wait.cause, ".");

@@ -23,10 +23,10 @@ void WriteNotes::keep(std::deque<Kept>& notes, Kept kept) {
 }
 
 void WriteNotes::add(const broker::Partition& leader, const formats::EntryHeader& entry, Note note) {
-  keep(open_, {std::move(note), leader.identity().name(), Placement::of(leader, entry)});
+  keep(open_, {std::move(note), leader.identity(), Placement::of(leader, entry)});
 }
 
-void WriteNotes::add_certain(const std::string& partition, Note note) {
+void WriteNotes::add_certain(const TroubledPartition& partition, Note note) {
   std::erase_if(stored_, [&](const Kept& one) {
     return one.note.kind == note.kind && one.note.writer == note.writer && one.partition == partition;
   });
@@ -79,7 +79,7 @@ std::string WriteNotes::later_ones(const Kept& first) const {
 }
 
 void WriteNotes::examine(Findings& found) const {
-  std::set<std::tuple<Trouble::Kind, std::string, std::string>> named;
+  std::set<std::tuple<Trouble::Kind, std::string, TroubledPartition>> named;
   const auto name = [&](const Kept& kept, ErrorWord error) {
     const Note& note = kept.note;
     if (!named.emplace(note.kind, note.writer, kept.partition).second) return;

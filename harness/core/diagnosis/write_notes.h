@@ -46,7 +46,7 @@ class WriteNotes final : public Observer {
   // The note is about the entry that the leader is appending.
   void add(const broker::Partition& leader, const formats::EntryHeader& entry, Note note);
   // The note is certain, and replaces the others of its kind about that writer in that partition.
-  void add_certain(const std::string& partition, Note note);
+  void add_certain(const TroubledPartition& partition, Note note);
   // These concern the notes about a request whose successful response has come after all.
   void mark_answered(std::uint64_t doubt);
   void withdraw(std::uint64_t doubt);
@@ -59,7 +59,7 @@ class WriteNotes final : public Observer {
  private:
   struct Kept {
     Note note;
-    std::string partition;
+    TroubledPartition partition;
     Placement place{};  // It is empty for a note that was certain from the start.
 
     bool is_like(const Kept& other) const {

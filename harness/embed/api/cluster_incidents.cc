@@ -144,10 +144,10 @@ std::vector<Trouble> Cluster::diagnosis() const {
   if (!found.ok()) detail::ClusterImpl::raise(found.status());
   std::ranges::stable_sort(*found, {}, &wt::harness::diagnosis::Trouble::kind);
   std::vector<Trouble> all;
-  for (wt::harness::diagnosis::Trouble& trouble : *found) {
+  for (const wt::harness::diagnosis::Trouble& trouble : *found) {
     all.push_back({.kind = published_kind(kTroubleKindPairs, trouble.kind),
-                   .partitions = std::move(trouble.partitions),
                    .text = wt::harness::printable(trouble.text)});
+    for (const auto& partition : trouble.partitions) all.back().partitions.push_back(partition.name());
   }
   return all;
 }

@@ -80,9 +80,7 @@ bool can_assert(const Step& step, const Trouble& trouble) {
   const std::string topic = text_at(step.call, "topic");
   return std::ranges::count(kLooksAtRecords, step.word()) > 0 &&
          (topic.empty() || trouble.partitions.empty() ||
-          std::ranges::any_of(trouble.partitions, [&topic](const std::string& name) {
-            return name.substr(0, name.rfind('-')) == topic;
-          }));
+          std::ranges::count(trouble.partitions, topic, &diagnosis::TroubledPartition::topic) > 0);
 }
 
 void relax_other_steps(Scenario& scenario, const std::vector<Trouble>& troubles) {

@@ -5,7 +5,6 @@
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
-#include <absl/strings/numbers.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
@@ -162,10 +161,8 @@ void read_final_topic(SimulatedCluster& simulated, const std::string& topic, Tra
 // Records and offsets do not show a held LSO or a missing leader.
 void read_troubled_partitions(cluster::Cluster& cluster, Transcript& out) {
   for (const Trouble& trouble : out.troubles) {
-    for (const std::string& name : trouble.partitions) {
-      const std::size_t dash = name.rfind('-');
-      Place place(name.substr(0, dash), 0);
-      if (dash == std::string::npos || !absl::SimpleAtoi(name.substr(dash + 1), &place.second)) continue;
+    for (const auto& [topic, index] : trouble.partitions) {
+      const Place place(topic, index);
       const auto view = cluster.partition(place.first, place.second);
       if (!view || controller::is_internal_topic(place.first)) continue;
       if (trouble.kind == Trouble::Kind::leader && view->leader < 0) {

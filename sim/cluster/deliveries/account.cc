@@ -65,6 +65,14 @@ class Accountant {
         all.push_back(reading_of(key, track));
     }
     add_unfetched(all);
+    for (Reading& one : all) {
+      const controller::TopicState* const topic = image == nullptr ? nullptr : image->topic(one.key.topic);
+      if (one.key.kind != ReaderKind::group || topic == nullptr ||
+          !watch_.has_unknown_reader(one.key, topic->topic_id))
+        continue;
+      one.is_complete = false;
+      one.skipped = one.waiting = {};
+    }
     std::ranges::stable_sort(all, {}, &Reading::key);
     return all;
   }

@@ -7,9 +7,12 @@
 #include "sim/cluster/share_groups.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/wire/messages/share_fetch.h"
+#include "sim/network/events.h"
 #include "sim/pulsar/events.h"
 #include "sim/pulsar/subscriptions/subscription.h"
+#include "sim/pulsar/wire/commands_consume.h"
 #include "sim/traffic/events.h"
+#include "sim/traffic/pulsar_commands.h"
 
 namespace wt::cluster::deliveries {
 namespace {
@@ -106,10 +109,16 @@ Ranges Watch::unknown(const TrackKey& key, const Uuid& topic_id) const {
   return ranges;
 }
 
+bool Watch::has_unknown_reader(const TrackKey& key, const Uuid& topic_id) const {
+  const Log* const log = find_log(key, topic_id);
+  return log != nullptr && log->has_unknown_reader;
+}
+
 void Watch::on_intervention(const events::Intervention& intervention) {
   // A reset deletes the records and moves the readers on purpose.
   if (intervention.kind == Intervention::Kind::reset_done) {
     tracks_.clear();
+    held_.clear();
     logs_.clear();
   }
   if (intervention.kind != Intervention::Kind::set_offset) return;
@@ -119,7 +128,8 @@ void Watch::on_intervention(const events::Intervention& intervention) {
 }
 
 void Watch::on_log_loss(const events::LogLoss& lost) {
-  if (lost.has_grown) return;
+  // Nobody has received what was never committed, and the next leader may already have served those offsets.
+  if (lost.has_grown || lost.loss.committed_end == lost.loss.begin) return;
   tracks_.truncate(lost.loss.topic, lost.loss.partition, lost.loss.begin);
   if (const auto log = logs_.find({lost.loss.topic, lost.loss.partition}); log != logs_.end())
     log->second.removed.truncate(lost.loss.begin);
@@ -174,7 +184,9 @@ void Watch::on_fetched(const events::Fetched& fetch) {
   if (range.is_out_of_range || fetch.is_simulated) return;
   const traffic::Reader& reader = *fetch.reader;
   const Uuid& topic_id = range.log->identity().topic_id;
+  if (reader.fits_any_group()) log_of(*range.log).has_unknown_reader = true;
   for (const std::string& group : reader.rivals) {
+    if (group == traffic::kAnyGroup) continue;
     aim_at(range.topic, range.partition, group, "", 0);
     // A group may have got a certain reader since.
     if (!group.empty() && (fetch.position != range.offset || !tracks_.all().contains(key_)))
@@ -273,17 +285,47 @@ void Watch::on_subscription_seek(const events::SubscriptionSeek& seek) {
   track.position = seek.ordinal;
 }
 
+void Watch::note_entry(Track& track, std::string_view consumer, const SentEntry& entry) {
+  track.turn_to(consumer);
+  if (track.delivered.add({entry.ordinal, entry.ordinal + 1})) track.repeated_messages += entry.messages;
+  if (entry.offsets.first < entry.offsets.end) track.hand_out(entry.offsets);
+}
+
 void Watch::on_dispatch(const events::Dispatch& dispatch) {
   Track& track = track_of(dispatch.leader, dispatch.subscription.name());
   if (track.start < 0)
     track.begin(dispatch.subscription.shared_cursor()->acks().mark(), dispatch.leader.ordinals().start);
-  track.turn_to(dispatch.consumer);
-  if (track.delivered.add({dispatch.ordinal, dispatch.ordinal + 1}))
-    track.repeated_messages += dispatch.messages;
+  if (!cluster_.streams().has_client(dispatch.connection)) return;
   // A consumer skips the acknowledged part of a batch, so the keys in there have not gone to it.
   const formats::PulsarView& view = dispatch.view;
+  SentEntry entry{dispatch.ordinal, dispatch.messages};
   if (dispatch.messages == view.message_count)
-    track.hand_out({view.base_offset, view.base_offset + view.message_count});
+    entry.offsets = {view.base_offset, view.base_offset + view.message_count};
+  if (!dispatch.is_held) return note_entry(track, dispatch.consumer, entry);
+  held_[dispatch.connection][dispatch.consumer_id].push_back(
+      {key_, track.topic_id, std::string(dispatch.consumer), entry});
+}
+
+void Watch::on_pulsar_response(const events::PulsarResponse& response) {
+  if (held_.empty() || !held_.contains(response.connection)) return;
+  const std::optional<pulsar::Frame> frame = traffic::frame_in(response);
+  const auto message = frame ? traffic::command_in<pulsar::CommandMessage>(*frame) : std::nullopt;
+  auto& consumers = held_.at(response.connection);
+  const auto waiting = message ? consumers.find(message->consumer_id) : consumers.end();
+  if (waiting == consumers.end()) return;
+  const HeldEntry& held = waiting->second.front();
+  // The topic may have been created again meanwhile.
+  const auto track = tracks_.all().find(held.key);
+  if (cluster_.streams().has_client(response.connection) && track != tracks_.all().end() &&
+      track->second.topic_id == held.topic_id)
+    note_entry(tracks_.of(held.key, held.topic_id), held.consumer, held.entry);
+  waiting->second.pop_front();
+  if (waiting->second.empty()) consumers.erase(waiting);
+  if (consumers.empty()) held_.erase(response.connection);
+}
+
+void Watch::on_connection_end(const events::ConnectionEnd& end) {
+  held_.erase(end.connection);
 }
 
 }  // namespace wt::cluster::deliveries

@@ -2,6 +2,7 @@
 // path.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <string>
 #include <utility>
@@ -21,6 +22,8 @@ class Watch final : public Observer {
   // Returns the positions that the reader may have received in an earlier run, or that compaction has
   // removed.
   Ranges unknown(const TrackKey& key, const Uuid& topic_id) const;
+  // Whether the partition has had a reader that may belong to any group.
+  bool has_unknown_reader(const TrackKey& key, const Uuid& topic_id) const;
 
   void on_intervention(const events::Intervention& intervention) override;
   void on_log_loss(const events::LogLoss& lost) override;
@@ -32,6 +35,8 @@ class Watch final : public Observer {
   void on_subscription_start(const events::SubscriptionStart& start) override;
   void on_subscription_seek(const events::SubscriptionSeek& seek) override;
   void on_dispatch(const events::Dispatch& dispatch) override;
+  void on_pulsar_response(const events::PulsarResponse& response) override;
+  void on_connection_end(const events::ConnectionEnd& end) override;
 
  private:
   // What holds for all readers of a partition.
@@ -41,9 +46,23 @@ class Watch final : public Observer {
     std::int64_t restored_ordinals = 0;
     std::map<std::string, std::int64_t> loaded_commits{};  // by group
     bool is_compacted = false;
+    bool has_unknown_reader = false;
     RangeCounts removed{};  // the gaps that responses have shown
   };
 
+  struct SentEntry {
+    std::int64_t ordinal = 0;
+    std::int32_t messages = 0;
+    Range offsets{};  // It is empty unless the consumer gets them all.
+  };
+  struct HeldEntry {
+    TrackKey key;
+    Uuid topic_id;
+    std::string consumer;
+    SentEntry entry;
+  };
+
+  static void note_entry(Track& track, std::string_view consumer, const SentEntry& entry);
   Log& log_of(const broker::Partition& leader);
   const Log* find_log(const TrackKey& key, const Uuid& topic_id) const;
   void aim_at(std::string_view topic, std::int32_t partition, std::string_view group, std::string_view client,
@@ -54,9 +73,11 @@ class Watch final : public Observer {
 
   Cluster& cluster_;
   Tracks tracks_{cluster_};
-  std::map<std::pair<std::string, std::int32_t>, Log> logs_;  // only the loaded and the compacted ones
+  std::map<std::pair<std::string, std::int32_t>, Log> logs_;  // only those with something to note
   TrackKey key_;  // Its strings keep their memory from one delivery to the next.
   std::map<std::pair<std::string, std::string>, TimeNs> share_fetches_ns_;  // by group and client id
+  // The entries that wait behind a rule, by connection and consumer id. Their connection limits them.
+  std::map<std::uint64_t, std::map<std::uint64_t, std::deque<HeldEntry>>> held_;
   Observation observation_;
 };
 

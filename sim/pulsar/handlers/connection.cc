@@ -232,6 +232,10 @@ void Connection::write(SliceList frame) {
   stream_.write(std::move(frame));
 }
 
+bool Connection::holds_frames() const {
+  return response_faults_ != nullptr && response_faults_->has_unsent();
+}
+
 bool Connection::congested() {
   if (ended_ || !stream_.congested()) return false;
   if (!draining_) {

@@ -29,6 +29,8 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
 
   void send(SliceList frames) override;
   bool congested() override;
+  std::uint64_t connection_id() const override { return stream_.id(); }
+  bool holds_frames() const override;
   Task<void> check_liveness() override;
   std::int32_t protocol_version() const override { return protocol_version_; }
   bool understands_end_of_topic() const override;

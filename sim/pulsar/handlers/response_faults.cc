@@ -73,7 +73,7 @@ void ResponseFaults::send(SliceList frame) {
   if (request && rules_.armed(FaultPath::pulsar) && process_.alive())
     request->after = rules_.decide(request->subject.site("pulsar.command.answered"_point));
   const bool has_fault = request && (request->before || request->after);
-  if (!has_fault && !is_sending_ && postponed_.empty()) return write_(std::move(frame));
+  if (!has_fault && !has_unsent()) return write_(std::move(frame));
   if (++unsent_ > kMaxQueued) {
     process_.trace("pulsar.connection.backlog"_label, stream_->id());
     stream_->reset();

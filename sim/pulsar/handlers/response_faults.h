@@ -48,6 +48,7 @@ class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
   // Writes one frame, or queues it behind a response on which a rule acts.
   void send(SliceList frame);
   bool has_postponed() const noexcept { return !postponed_.empty(); }
+  bool has_unsent() const noexcept { return is_sending_ || has_postponed(); }
   // Returns when every frame is written or postponed. False if a rule has closed the connection.
   Task<bool> until_sent();
   void end();

@@ -17,6 +17,9 @@ class ClientLink {
   virtual void send(SliceList frames) = 0;
   // True: the client lags behind. It gets no more messages, and its consumers are woken when there is room.
   virtual bool congested() = 0;
+  virtual std::uint64_t connection_id() const = 0;
+  // True: a frame that is sent now waits behind a response on which a rule acts.
+  virtual bool holds_frames() const = 0;
   virtual std::int32_t protocol_version() const = 0;
   // Pings the client, and returns once it has responded or its connection has ended.
   virtual Task<void> check_liveness() { co_return; }

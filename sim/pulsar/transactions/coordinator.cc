@@ -185,7 +185,10 @@ Task<void> Coordinator::load([[maybe_unused]] Self self) {
   if (!loaded) co_return;
   process_.trace("pulsar.txn.coordinator.ready"_label, number_, entries_.size());
   for (const auto& [sequence, entry] : entries_) {
-    if (entry->now.status != TxnStatus::open) begin_ending(entry);
+    if (entry->now.status == TxnStatus::open) continue;
+    observe(process_, events::PulsarTransactionChange{events::PulsarTransactionChange::Kind::loaded_decision,
+                                                      entry->id, entry->now.status});
+    begin_ending(entry);
   }
   arm();
 }

@@ -1,5 +1,7 @@
 // What the account, the diagnosis and the judge make of clients that share an id, give up or come late.
-#include "tests/unit/traffic/wire_client.h"
+#include "sim/clients/events.h"
+#include "sim/traffic/commits.h"
+#include "tests/unit/traffic/pulsar_wire_client.h"
 
 namespace wt::harness::wire_test {
 
@@ -42,7 +44,8 @@ TEST_CASE("groups whose readers cannot be told apart pass only if both readers h
       REQUIRE(one->fetch(0) == 2);
       REQUIRE(one->fetch(2) == 2);
     }
-    for (WireConsumer* const one : {&billing, &audit}) one->disconnect();
+    rig.run("move_leader", R"("topic":"orders")");
+    for (WireConsumer* const one : {&billing, &audit}) REQUIRE_FALSE(one->fetch(2));
     for (WireConsumer* const one : {&billing, &audit}) REQUIRE(one->fetch(2) == 2);
   }
   SECTION("one has no group, and fetches between the other's OffsetFetch and Fetch") {
@@ -110,6 +113,203 @@ TEST_CASE("a group is incomplete if a new connection goes on at its commit, beyo
   const std::int64_t start = GENERATE(3, 4);
   REQUIRE(billing.fetch(start) == 5);
   CHECK(rig.reading("billing")->is_complete == (start == 4));
+}
+
+TEST_CASE("a Fetch where a group's consumer has quit may be that of a consumer without a group") {
+  WireRig rig;
+  rig.tap();
+  rig.write(2);
+  WireConsumer billing(rig, "rdkafka", "billing");
+  if (GENERATE(false, true)) billing.join();
+  billing.look_up();
+  REQUIRE(billing.fetch(0) == 2);
+  billing.end();
+  // Its next life does not go on there.
+  if (GENERATE(false, true)) {
+    billing.commit(0);
+    billing.look_up();
+    REQUIRE(billing.fetch(0) == 2);
+    rig.pass(11);
+  }
+  rig.write();
+  REQUIRE(WireConsumer(rig, "rdkafka", "").fetch(2) == 3);
+  billing.commit(3);
+  CHECK_THAT(rig.unseen().not_judged, Contains("The group 'billing' has committed past"));
+  CHECK(rig.reading("billing")->delivered == Ranges{{0, 2}});
+  CHECK_FALSE(rig.reading("billing")->is_complete);
+}
+
+TEST_CASE("a consumer that had a reason to connect again stays its group's, until a second one comes there") {
+  WireRig rig;
+  rig.tap();
+  rig.write(2);
+  WireConsumer billing(rig, "rdkafka", "billing");
+  const std::string reason = GENERATE(as<std::string>(), "member", "rule", "leader");
+  if (reason == "member") billing.join();
+  billing.look_up();
+  REQUIRE(billing.fetch(0) == 2);
+  rig.write();
+  if (reason == "rule") rig.strike("Fetch", R"("point":"kafka.request.received","action":"drop_request")");
+  if (reason == "leader") rig.run("move_leader", R"("topic":"orders")");
+  if (reason != "member") REQUIRE_FALSE(billing.fetch(2));
+  billing.disconnect();
+  rig.pass(12);
+  REQUIRE(billing.fetch(2) == 3);
+  const bool has_second = GENERATE(false, true);
+  if (has_second) REQUIRE(WireConsumer(rig, "rdkafka", "").fetch(2) == 3);
+  billing.commit(3);
+  CHECK(rig.reading("billing")->delivered == Ranges{{0, 3}});
+  CHECK(rig.reading("billing")->is_complete == !has_second);
+}
+
+TEST_CASE("a reader whose evidence a limit has displaced is neither passed nor accused") {
+  WireRig rig;
+  rig.tap();
+  rig.write(2);
+  Kernel& kernel = rig.simulated.kernel();
+  WireConsumer billing(rig, "rdkafka", "billing");
+  billing.commit(0);
+  SECTION("the OffsetFetch requests of one client id") {
+    billing.look_up();
+    for (int other = 0; other < 64; ++other)
+      observe(kernel, events::OffsetLookup{"rdkafka", absl::StrCat("g", other), "orders", 0, 0});
+  }
+  SECTION("the OffsetFetch requests of all") {
+    billing.look_up();
+    for (int other = 1; other <= 100'000; ++other)
+      observe(kernel, events::OffsetLookup{"monitor", "g", "t", other, 0});
+  }
+  SECTION("the members") {
+    billing.join();
+    for (int other = 0; other < 10'000; ++other)
+      observe(kernel, events::Assignment{absl::StrCat("c", other), 0, "g", "m"});
+  }
+  REQUIRE(billing.fetch(0) == 2);
+  billing.commit(2);
+  const oracle::Unseen unseen = rig.unseen();
+  CHECK_FALSE(unseen.anomaly);
+  CHECK_THAT(unseen.not_judged, Contains("The group 'billing' has committed past"));
+  CHECK((!rig.reading("billing") || !rig.reading("billing")->is_complete));
+  CHECK(rig.flows() == "");
+}
+
+TEST_CASE("old OffsetFetch requests make room without any doubt") {
+  WireRig rig;
+  rig.write(2);
+  for (int other = 1; other <= 100'000; ++other)
+    observe(rig.simulated.kernel(), events::OffsetLookup{"monitor", "g", "t", other, 0});
+  rig.pass(11);
+  WireConsumer billing(rig, "rdkafka", "billing");
+  billing.look_up();
+  REQUIRE(billing.fetch(0) == 2);
+  billing.commit(2);
+  CHECK(rig.reading("billing").value().is_complete);
+}
+
+TEST_CASE("a simulated consumer whose name a limit has displaced does not count twice") {
+  WireRig rig;
+  rig.write(2);
+  rig.run("add_client", R"("name":"app","kafka_consumer":{})");
+  for (int other = 0; other < 100'000; ++other)
+    observe(rig.simulated.kernel(), events::KafkaConsumerStart{absl::StrCat("c", other), ""});
+  rig.run("poll", R"("client":"app","topic":"orders","count":2)");
+  const auto readings = cluster::deliveries::account_of(rig.simulated.cluster()).readings;
+  REQUIRE(readings.size() == 1);
+  CHECK(readings[0].delivered == Ranges{{0, 2}});
+}
+
+TEST_CASE("a group whose transaction a limit has displaced is named as not judged") {
+  WireRig rig;
+  const wt::traffic::Commits narrow(rig.simulated.kernel(), 1);
+  rig.write(2);
+  WireConsumer copier(rig, "app", "billing");
+  copier.look_up();
+  REQUIRE(copier.fetch(0) == 2);
+  for (const std::string name : {"billing", "audit"}) {
+    CHECK(rig.flows() == "");
+    rig.run("add_client",
+            absl::StrCat(R"("name":")", name, R"(","kafka_producer":{"transactional_id":")", name, "\"}"));
+    rig.run("begin_transaction", absl::StrCat(R"("client":")", name, "\""));
+    rig.run("send_offset",
+            absl::StrCat(R"("client":")", name, R"(","group":")", name, R"(","topic":"orders","offset":2)"));
+  }
+  CHECK_THAT(rig.flows(), Contains("flow.not_judged: The group billing is not judged in orders-0"));
+}
+
+TEST_CASE("what a deposed leader takes is lost, and what its successor has at those offsets is not") {
+  using traffic::WriteState;
+  WireRig rig(true);
+  rig.tap();
+  const auto acks = static_cast<std::int16_t>(GENERATE(0, 1));
+  WireConnection deposed(rig, "shop", rig.depose_leader());
+  WireConsumer billing(rig, "app", "billing");
+  billing.look_up();
+  WireConnection(rig, "shop", rig.leader()).produce("orders", {"new"}, 1, 1);
+  rig.pass(2);
+  REQUIRE(billing.fetch(0) == 1);
+  deposed.produce("orders", {"first"}, 2, acks);
+  deposed.produce("orders", {"second"}, 3, acks);
+  WireConnection(rig, "shop", rig.leader()).produce("orders", {"newer"}, 4, 1);
+  rig.pass(2);
+  REQUIRE(billing.fetch(1) == 2);
+  billing.commit(2);
+  CHECK(rig.reading("billing")->delivered == Ranges{{0, 2}});
+  CHECK(rig.flows() == "");
+  const traffic::History history = rig.taps->finish();
+  std::map<std::string, WriteState> states;
+  for (const traffic::WrittenRecord& record : history.records) states[record.value.value()] = record.state;
+  CHECK(states == std::map<std::string, WriteState>{{"new", WriteState::committed},
+                                                    {"first", WriteState::lost},
+                                                    {"second", WriteState::lost},
+                                                    {"newer", WriteState::committed}});
+  CHECK(history.losses.size() == 1);
+}
+
+TEST_CASE("a Pulsar message counts for nobody if the consumer has left before it") {
+  WireRig rig;
+  rig.tap();
+  rig.write(2);
+  PulsarWire consumer(rig, "orders");
+  consumer.subscribe("mail", "clerk");
+  consumer.allow(1);
+  REQUIRE(consumer.take().size() == 1);
+  delay_next(rig, "FLOW", "received", 3000);
+  consumer.allow(1);
+  const bool leaves = GENERATE(false, true);
+  if (leaves) consumer.leave();
+  rig.pass(5);
+  CHECK(std::ssize(rig.taps->so_far().deliveries) == (leaves ? 1 : 2));
+  CHECK(rig.reading("mail")->delivered == Ranges{{0, leaves ? 1 : 2}});
+}
+
+TEST_CASE("a Pulsar message that waits behind a late response counts when it leaves") {
+  WireRig rig;
+  rig.tap();
+  rig.write();
+  delay_next(rig, "SUBSCRIBE", "answered", 3000);
+  PulsarWire consumer(rig, "orders");
+  consumer.subscribe("mail", "clerk");
+  consumer.allow(1);
+  CHECK(rig.reading("mail").value().delivered.empty());
+  const bool leaves = GENERATE(false, true);
+  if (leaves) consumer.leave();
+  rig.pass(5);
+  CHECK(rig.taps->so_far().deliveries.empty() == leaves);
+  CHECK(rig.reading("mail")->delivered == (leaves ? Ranges() : Ranges{{0, 1}}));
+}
+
+TEST_CASE("the history has the Pulsar messages of a topic that has been deleted") {
+  WireRig rig;
+  rig.tap();
+  PulsarWire producer(rig, "orders");
+  for (const char* const value : {"tea", "jam"}) producer.produce(value);
+  producer.leave();
+  rig.run("delete_topic", R"("name":"orders")");
+  const traffic::History history = rig.taps->finish();
+  REQUIRE(history.records.size() == 2);
+  CHECK(history.records[1].value == "jam");
+  CHECK(history.requests.at(history.records[1].pulsar_send.value()).api == "SEND");
+  CHECK(history.problem.empty());
 }
 
 TEST_CASE("records count for nobody if the client has left before the response") {

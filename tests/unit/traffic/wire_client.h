@@ -15,6 +15,7 @@
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
+#include "sim/kafka/wire/messages/transactions.h"
 #include "sim/traffic/kafka_requests.h"
 #include "tests/unit/core/diagnosis/rig.h"
 
@@ -49,6 +50,18 @@ struct WireRig : diagnosis_test::Rig {
   std::int64_t end() { return simulated.cluster().partition("orders", 0)->hw; }
   void strike(const std::string& api, const std::string& fault) {
     run("add_rule", absl::StrCat(R"("once":true,"api":")", api, "\",", fault));
+  }
+  // Returns the leader of orders-0, which has been replaced and does not know it until `heal`.
+  std::int32_t depose_leader() {
+    const std::int32_t former = leader();
+    run("block", absl::StrCat(R"("to":"controllers","from":"broker-)", former, "\""));
+    run("block", absl::StrCat(R"("from":"controllers","to":"broker-)", former, "\""));
+    for (int waited_s = 0; leader() == former || leader() < 0; ++waited_s) {
+      REQUIRE(waited_s < 60);
+      pass(1);
+    }
+    pass(1);
+    return former;
   }
   std::optional<Reading> reading(const std::string& reader) {
     auto readings = cluster::deliveries::account_of(simulated.cluster(), {reader}).readings;
@@ -99,10 +112,11 @@ class WireConnection {
   }
 
   void produce(const std::string& topic, const std::vector<std::string>& values, std::int64_t timestamp_ms,
-               std::int16_t acks = -1) {
-    formats::BatchBuilder batch((formats::BatchOptions()));
+               std::int16_t acks = -1, const formats::BatchOptions& options = {}) {
+    formats::BatchBuilder batch(options);
     for (const std::string& value : values) batch.add(formats::NewRecord{timestamp_ms, "k", value});
     kafka::ProduceRequest request;
+    if (options.transactional) request.transactional_id = client_;
     request.acks = acks;
     request.timeout_ms = 30'000;
     auto& data = request.topic_data.emplace_back();
@@ -131,12 +145,32 @@ class WireConnection {
   std::int32_t correlation_id_ = 0;
 };
 
-// It reads orders-0 without being a member, and connects again after a failure.
+// It reads orders-0, and connects again after a failure.
 class WireConsumer {
  public:
   WireConsumer(WireRig& rig, std::string client, std::string group)
       : rig_(rig), client_(std::move(client)), group_(std::move(group)) {}
 
+  // It becomes the group's only member, in place of its former life, and needs no heartbeat for half an hour.
+  void join() {
+    using namespace std::string_literals;
+    const std::string topics = "\0\0\0\0\0\1\0\6orders"s;
+    is_member_ = true;
+    kafka::JoinGroupRequest request;
+    request.group_id = group_;
+    request.session_timeout_ms = request.rebalance_timeout_ms = 1'800'000;
+    request.group_instance_id = "pod";
+    request.protocol_type = "consumer";
+    request.protocols.emplace_back().name = "range";
+    request.protocols.back().metadata = Slice::copy_of(topics + "\0\0\0\0"s);
+    const auto joined = *ask_coordinator(11, 5, request).get<kafka::JoinGroupResponse>();
+    REQUIRE(joined.error_code == kafka::ErrorCode::kNone);
+    kafka::SyncGroupRequest sync{group_, generation_ = joined.generation_id, member_id_ = joined.member_id,
+                                 "pod"};
+    sync.assignments.push_back({member_id_, Slice::copy_of(topics + "\0\0\0\1\0\0\0\0\0\0\0\0"s)});
+    REQUIRE(ask_coordinator(14, 3, sync).get<kafka::SyncGroupResponse>()->error_code ==
+            kafka::ErrorCode::kNone);
+  }
   // Returns the committed offset, or -1.
   std::int64_t look_up() {
     kafka::OffsetFetchRequest request;
@@ -148,6 +182,8 @@ class WireConsumer {
   void commit(std::int64_t offset) {
     kafka::OffsetCommitRequest request;
     request.group_id = group_;
+    request.member_id = member_id_;
+    request.generation_id_or_member_epoch = generation_;
     request.topics.emplace_back().name = "orders";
     request.topics.back().partitions.emplace_back().committed_offset = offset;
     REQUIRE(wt::traffic::outcomes_in(ask_coordinator(8, 7, request), {}).at(0).error ==
@@ -176,21 +212,40 @@ class WireConsumer {
     if (leader_) leader_->leave();
     leader_.reset();
   }
+  // Its process ends, without a LeaveGroup.
+  void end() {
+    disconnect();
+    leave_coordinator();
+  }
 
  private:
+  void leave_coordinator() {
+    if (coordinator_) coordinator_->leave();
+    coordinator_.reset();
+  }
   template <class Request>
   schema::AnyMessage ask_coordinator(std::int16_t key, std::int16_t version, const Request& request) {
-    WireConnection coordinator(rig_, client_, rig_.leader("__consumer_offsets"));
-    coordinator.send(key, version, request);
-    std::optional<schema::AnyMessage> response = coordinator.receive();
-    REQUIRE(response);
-    coordinator.leave();
+    if (const std::int32_t id = rig_.leader("__consumer_offsets"); std::exchange(coordinator_id_, id) != id)
+      leave_coordinator();
+    std::optional<schema::AnyMessage> response;
+    for (int attempt = 0; !response; ++attempt) {
+      REQUIRE(attempt < 2);
+      if (!coordinator_) coordinator_.emplace(rig_, client_, coordinator_id_);
+      coordinator_->send(key, version, request);
+      response = coordinator_->receive();
+      if (!response || !is_member_) leave_coordinator();
+    }
     return *std::move(response);
   }
 
   WireRig& rig_;
   std::string client_;
   std::string group_;
+  bool is_member_ = false;
+  std::string member_id_;
+  std::int32_t generation_ = -1;
+  std::int32_t coordinator_id_ = -1;
+  std::optional<WireConnection> coordinator_;  // Only a member keeps it.
   std::optional<WireConnection> leader_;
 };
 

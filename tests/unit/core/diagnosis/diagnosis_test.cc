@@ -166,7 +166,8 @@ TEST_CASE("a diagnosis stays short however much is wrong") {
   const std::vector<Trouble> troubles = rig.timeline.diagnose(kAtTheEnd);
   REQUIRE(troubles.size() == 3);
   CHECK(troubles[2].text == "There are 3 more transactions that hold a partition.");
-  CHECK(troubles[2].partitions == std::vector<std::string>{"wide-2", "wide-3", "wide-4"});
+  CHECK(troubles[2].partitions ==
+        std::vector<diagnosis::TroubledPartition>{{"wide", 2}, {"wide", 3}, {"wide", 4}});
   rig.run("crash_broker", R"("broker":2)");
   CHECK(rig.live() ==
         "diagnosis:\n  wide-0 has had no leader for 1.0 s: broker 2 is down. No other broker can take over, "

@@ -85,7 +85,7 @@ TEST_CASE("no plan of the fuzzer gets a sentence once its faults are left out", 
   std::vector<diagnosis::Trouble> troubles = timeline.all_troubles(diagnosis::kAtTheEnd);
   // The judge writes to topics of its own, and abandons their consumers.
   std::erase_if(troubles, [](const diagnosis::Trouble& one) {
-    return !one.partitions.empty() && one.partitions.front().starts_with("canary");
+    return !one.partitions.empty() && one.partitions.front().topic.starts_with("canary");
   });
   CHECK(diagnosis_text(troubles) == "");
 }

@@ -1,19 +1,29 @@
-#include "harness/check/traffic/deleted_messages.h"
+#include "harness/check/traffic/stored_entries.h"
 
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "sim/traffic/writes.h"
 #include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 
-namespace wt::harness::traffic::deleted_messages_test {
+namespace wt::harness::traffic::unread_messages_test {
 namespace {
 
 using Texts = std::vector<std::string>;
 
-Texts texts_of(DeletedMessages& deleted, std::vector<WrittenRecord> kept = {}) {
-  deleted.add_to(kept, "out");
+struct Watched {
+  explicit Watched(cluster::Cluster& cluster) : writes(cluster.kernel()), entries(cluster, history) {}
+
+  History history;
+  wt::traffic::Writes writes;
+  StoredEntries entries;
+};
+
+Texts texts_of(Watched& deleted, std::vector<WrittenRecord> kept = {}) {
+  deleted.entries.add_unread(kept, "out");
   Texts texts;
   texts.reserve(kept.size());
   for (const WrittenRecord& record : kept)
@@ -23,7 +33,7 @@ Texts texts_of(DeletedMessages& deleted, std::vector<WrittenRecord> kept = {}) {
 
 TEST_CASE("the messages of a deleted ledger or topic stay known, in the order of their writes") {
   test::AdminSim sim;
-  DeletedMessages deleted(sim.cluster);
+  Watched deleted(sim.cluster);
   const auto write = [&sim](const std::string& text) {
     if (sim.cluster.image()->topic("out") == nullptr) sim.ask("PUT persistent/public/default/out");
     sim.run(kSecond_ns);
@@ -50,7 +60,7 @@ TEST_CASE("the messages of a deleted ledger or topic stay known, in the order of
 
 TEST_CASE("a deleted message counts only if its transaction has committed") {
   test::PulsarTransactionSim sim;
-  DeletedMessages deleted(sim.cluster);
+  Watched deleted(sim.cluster);
   sim.create_topic("out");
   const auto write = [&sim](const std::string& text) {
     const pulsar::TxnId id = sim.begin().value();
@@ -67,5 +77,25 @@ TEST_CASE("a deleted message counts only if its transaction has committed") {
   CHECK(texts_of(deleted) == Texts{"1 committed"});
 }
 
+TEST_CASE("a Pulsar transaction has committed when its decision is in the log, even without a marker") {
+  test::PulsarTransactionSim sim;
+  Watched watched(sim.cluster);
+  sim.create_topic("out");
+  const pulsar::TxnId id = sim.begin().value();
+  REQUIRE(!sim.add_partition(id, "out"));
+  REQUIRE(sim.write("out", "tea", id));
+  CHECK(texts_of(watched).empty());
+  sim.do_command(R"({"do":"add_rule","point":"append.head.before","topic":"out","action":"hold"})");
+  // The successor finds the decision while it loads the log.
+  if (GENERATE(false, true))
+    sim.do_command(absl::StrCat(
+        R"({"do":"add_rule","point":"append.head.committed","action":"crash","once":true,"topic":")",
+        std::string(controller::kPulsarCoordinatorTopic), "\"}"));
+  REQUIRE(sim.end(id, pulsar::TxnAction::commit));
+  sim.run(20 * kSecond_ns);
+  REQUIRE(sim.cluster.partition("out", 0)->hw == 1);
+  CHECK(texts_of(watched) == Texts{"0 tea"});
+}
+
 }  // namespace
-}  // namespace wt::harness::traffic::deleted_messages_test
+}  // namespace wt::harness::traffic::unread_messages_test
