@@ -33,7 +33,7 @@ Strike::Strike(const History& history, const FaultFacts& faults) : last_ns(fault
 }
 
 Account::Account(const Baseline& usual, const History& run, const FaultFacts& facts, const CheckOutput* check,
-                 const Observation* run_without_input, bool has_settled)
+                 const Observation* run_without_input, bool has_settled, Credit credit)
     : baseline(usual),
       history(run),
       faults(facts),
@@ -41,7 +41,7 @@ Account::Account(const Baseline& usual, const History& run, const FaultFacts& fa
       without_input(run_without_input),
       strike(run, facts),
       writes(run, usual.roles),
-      progress(progress_of_inputs(usual, writes, has_settled)) {
+      progress(progress_of_inputs(usual, writes, has_settled, credit)) {
   writes.name(baseline.writes->drawn);
   for (const auto& [topic, output] : baseline.outputs) rows_[topic];
   for (const auto& [topic, records] : writes.by_service) {

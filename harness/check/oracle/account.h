@@ -31,7 +31,7 @@ struct Strike {
 struct Account {
   Account(const Baseline& usual, const History& run, const FaultFacts& facts,
           const CheckOutput* check = nullptr, const Observation* run_without_input = nullptr,
-          bool has_settled = false);
+          bool has_settled = false, Credit credit = Credit::spread);
   Account(const Account&) = delete;
   Account& operator=(const Account&) = delete;
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "harness/check/oracle/reader_lives.h"
+
 namespace wt::harness::oracle {
 namespace {
 
@@ -24,7 +26,8 @@ std::int64_t start_of_partition(const History& usual, const RecordPosition& at) 
 
 class InputReader {
  public:
-  InputReader(const History& history, const Roles& roles) : history_(history), sides_(roles, history) {}
+  InputReader(const History& history, const Roles& roles, Credit credit)
+      : history_(history), sides_(roles, history), credit_(credit) {}
 
   std::map<std::string, InputProgress> read(const History* usual) && {
     for (const auto* records : {&history_.loaded, &history_.records}) {
@@ -57,6 +60,11 @@ class InputReader {
     bool has_record_without_attempt = false;            // It is open, and no commit has failed since it came.
     std::size_t last_delivery = 0;
     std::map<std::string, std::size_t> received;  // by group
+  };
+
+  struct Receipt {
+    TimeNs first_ns = 0;
+    const Delivery* latest = nullptr;
   };
 
   void add_request(std::size_t index) {
@@ -99,18 +107,31 @@ class InputReader {
     std::vector<std::string> groups = named->second;
     std::erase_if(groups,
                   [reader](const std::string& one) { return reader == nullptr || !reader->may_be_in(one); });
-    if (groups.empty()) groups.push_back(named->second.front());
+    if (groups.empty()) groups = named->second;
+    if (groups.size() > 1) inputs_[topic].has_uncertain_reader = true;
     return groups;
   }
 
-  // Each of the groups that fit gets one copy before any counts as having got a second.
+  bool are_side_by_side(const Delivery& one, const Delivery& other) {
+    if (one.reader == nullptr || other.reader == nullptr ||
+        history_.requests[one.request].pid != history_.requests[other.request].pid)
+      return false;
+    if (!lives_) lives_.emplace(history_);
+    return lives_->most_at_once({one.reader->origin, other.reader->origin}) == 2;
+  }
+
   std::string group_of(const Delivery& delivery) {
+    const RecordPosition& at = delivery.at;
     const std::vector<std::string> groups =
-        groups_of(history_.requests[delivery.request], delivery.at.topic, delivery.reader.get());
-    const auto lacking = std::ranges::find_if(groups, [&](const std::string& one) {
-      return !received_.contains({one, delivery.at});
+        groups_of(history_.requests[delivery.request], at.topic, delivery.reader.get());
+    if (groups.size() == 1) return groups.front();
+    return std::ranges::min(groups, {}, [&](const std::string& group) {
+      const auto receipt = received_.find({group, at});
+      const bool has_it = receipt != received_.end();
+      const bool is_open = at.offset >= committed_[{group, at.topic, at.partition}];
+      if (credit_ == Credit::spread) return std::tuple(false, has_it, is_open);
+      return std::tuple(has_it && are_side_by_side(*receipt->second.latest, delivery), !has_it, !is_open);
     });
-    return lacking == groups.end() ? groups.front() : *lacking;
   }
 
   void add_delivery(const Delivery& delivery) {
@@ -131,8 +152,10 @@ class InputReader {
     topic.has_record_without_attempt |=
         is_open && (attempt == topic.last_attempts.end() || attempt->second < delivery.next_request ||
                     !is_failed_commit(attempt->second));
-    if (const auto [first, is_new] = received_.try_emplace({group, at}, delivery.time_ns); !is_new) {
-      input.redeliveries.try_emplace(at, Redelivery{first->second, delivery.time_ns});
+    const auto [receipt, is_new] = received_.try_emplace({group, at}, Receipt{delivery.time_ns});
+    receipt->second.latest = &delivery;
+    if (!is_new) {
+      input.redeliveries.try_emplace(at, Redelivery{receipt->second.first_ns, delivery.time_ns});
       if (!input.redelivery_ns) input.redelivery_ns = delivery.time_ns;
       return;
     }
@@ -159,11 +182,14 @@ class InputReader {
     }
     for (const Delivery& delivery : history_.deliveries) {
       const ClientRequest& request = history_.requests[delivery.request];
+      const auto counts = [&] {
+        return std::ranges::count(groups_of(request, fetch.at.topic, delivery.reader.get()), group) > 0 &&
+               (credit_ == Credit::spread || received_.contains({group, delivery.at}));
+      };
       if (delivery.next_request > joined && share_partition(delivery.at, fetch.at) &&
           delivery.at.offset < fetch.at.offset &&
           (delivery.next_request > fetch.request || request.pid == pid) &&
-          sides_.is_service(request, fetch.at.topic) &&
-          std::ranges::count(groups_of(request, fetch.at.topic, delivery.reader.get()), group) > 0)
+          sides_.is_service(request, fetch.at.topic) && counts())
         position = std::max(position, delivery.at.offset + 1);
     }
     return position;
@@ -173,7 +199,10 @@ class InputReader {
     const ClientRequest& request = history_.requests[fetch.request];
     const std::string& topic = fetch.at.topic;
     if (!sides_.is_service(request, topic)) return;
-    const std::string group = groups_of(request, topic, history_.reader_of(request)).front();
+    const std::string group = std::ranges::min(
+        groups_of(request, topic, history_.reader_of(request)), {}, [&](const std::string& one) {
+          return (credit_ == Credit::spread ? -1 : 1) * position_before(fetch, one);
+        });
     const std::int64_t start = std::max(position_before(fetch, group), start_of_partition(usual, fetch.at));
     InputProgress& input = inputs_[topic];
     std::optional<Skip> skip;
@@ -220,10 +249,12 @@ class InputReader {
 
   const History& history_;
   Sides sides_;
+  const Credit credit_;
+  std::optional<ReaderLives> lives_;
   std::map<std::string, InputProgress> inputs_;
   std::map<std::string, Topic> topics_;
   std::set<RecordPosition> aborted_;
-  std::map<std::pair<std::string, RecordPosition>, TimeNs> received_;  // with the group
+  std::map<std::pair<std::string, RecordPosition>, Receipt> received_;  // with the group
   std::set<std::pair<std::string, RecordPosition>> skipped_;
   std::map<std::tuple<int, std::string, std::string>, std::vector<std::string>>
       groups_;  // by pid, client and topic
@@ -236,8 +267,8 @@ class InputReader {
 }  // namespace
 
 std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles,
-                                                 const History* usual) {
-  return InputReader(history, roles).read(usual);
+                                                 const History* usual, Credit credit) {
+  return InputReader(history, roles, credit).read(usual);
 }
 
 bool is_of_replacement(const History& history, const ClientRequest& request) {

@@ -23,6 +23,13 @@ struct Redelivery {
   TimeNs again_ns = 0;
 };
 
+// How the deliveries count that may have gone to any of several groups. The truth lies between these two, so
+// a verdict holds only if both give it.
+enum class Credit : std::uint8_t {
+  spread,   // The groups have received and committed as much as they can have, and repeated as little.
+  bunched,  // the opposite
+};
+
 // A record counts once for each group that has received it, and an aborted one not at all.
 struct InputProgress {
   std::size_t received = 0;
@@ -32,6 +39,7 @@ struct InputProgress {
   bool is_drained = false;             // It has received and committed all that the topic holds.
   bool is_pulsar = false;
   bool commits = false;
+  bool has_uncertain_reader = false;  // The other members depend on the Credit.
   std::set<std::string> groups;
   std::optional<TimeNs> redelivery_ns;  // when it first received a record again
   TimeNs last_new_ns = 0;               // when it last received a record for the first time
@@ -40,7 +48,8 @@ struct InputProgress {
 };
 // With `usual`, a run without faults, it looks for skips, and counts their records as received and committed.
 std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles,
-                                                 const History* usual = nullptr);
+                                                 const History* usual = nullptr,
+                                                 Credit credit = Credit::spread);
 
 bool is_of_replacement(const History& history, const ClientRequest& request);
 

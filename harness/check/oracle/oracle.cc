@@ -35,8 +35,9 @@ class Judge {
 
  public:
   Judge(const Baseline& baseline, const Observation& run, const FaultFacts& faults,
-        const Observation* without_input)
-      : account_(baseline, run.history, faults, run.check ? &*run.check : nullptr, without_input, true),
+        const Observation* without_input, Credit credit)
+      : account_(baseline, run.history, faults, run.check ? &*run.check : nullptr, without_input, true,
+                 credit),
         baseline_(baseline),
         history_(run.history),
         faults_(faults),
@@ -50,6 +51,8 @@ class Judge {
     has_work_left_ = !progress_.unread.empty() || !progress_.uncommitted.empty() ||
                      (progress_.awaited == AwaitedEffect::takeover && baseline.inputs.empty());
   }
+
+  const std::string& uncertain_input() const { return progress_.uncertain_input; }
 
   Judgement judgement() && {
     Judgement result{with_test_result(with_forced_election(find_verdict()))};
@@ -464,7 +467,20 @@ class Judge {
 
 Judgement judge(const Baseline& baseline, const Observation& run, const FaultFacts& faults,
                 const Observation* without_input) {
-  return Judge(baseline, run, faults, without_input).judgement();
+  Judge first(baseline, run, faults, without_input, Credit::spread);
+  const std::string input = first.uncertain_input();
+  Judgement spread = std::move(first).judgement();
+  if (input.empty()) return spread;
+  const Verdict bunched = Judge(baseline, run, faults, without_input, Credit::bunched).judgement().verdict;
+  const auto [lighter, graver] = std::minmax({weight_of(spread.verdict.kind), weight_of(bunched.kind)});
+  if (lighter == graver) return spread;
+  // A run that may hide harm must not let its search pass.
+  const bool is_doubtful =
+      graver >= Weight::doubt && !baseline.promises.allows(VerdictKind::unexplained, input);
+  return {
+      .verdict = {is_doubtful ? VerdictKind::unexplained : VerdictKind::not_judged, input,
+                  "The run is not judged, because it is unknown which group has received which records of " +
+                      input + ". Give each consumer its own client.id."}};
 }
 
 }  // namespace wt::harness::oracle

@@ -57,12 +57,12 @@ DurationNs stuck_after(const Baseline& baseline) {
   return std::max(kStuckAfter_ns, 2 * baseline.longest_step_ns);
 }
 
-Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool has_settled) {
+Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool has_settled, Credit credit) {
   const History& history = *writes.history;
   Progress progress;
   // Before that, another consumer of the service may still read what one has skipped.
   std::map<std::string, InputProgress> inputs =
-      read_inputs(history, baseline.roles, has_settled ? &baseline.first() : nullptr);
+      read_inputs(history, baseline.roles, has_settled ? &baseline.first() : nullptr, credit);
   TimeNs last_ns = last_step_ns(baseline, history);
   for (const auto& [topic, usual] : baseline.inputs) {
     const InputProgress& input = inputs[topic];
@@ -90,6 +90,7 @@ Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool
         progress.unfinished.insert(topic);
       last_ns = std::max(last_ns, input.last_new_ns);
     }
+    if (input.has_uncertain_reader) progress.uncertain_input = topic;
     progress.input_grew = progress.input_grew || given > usual.given;
     progress.redeliveries.insert(input.redeliveries.begin(), input.redeliveries.end());
     if (input.redelivery_ns)

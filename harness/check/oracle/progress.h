@@ -20,6 +20,7 @@ struct Progress {
   std::set<std::string> unfinished;   // the unread inputs, and those with any record that is not committed
   bool withholds_commit = false;  // An input is uncommitted, and not just because the last commit has failed.
   std::optional<Skip> skip;       // It is looked for only in a run that has settled.
+  std::string uncertain_input;    // Its records count for the groups as the Credit says.
   bool output_is_missing = false;
   bool input_grew = false;  // A broker crash can make the test's own producer write its input twice.
   std::optional<TimeNs> redelivery_ns;  // when a record was first delivered again
@@ -32,7 +33,7 @@ struct Progress {
 Progress progress_of(const Baseline& baseline, const FaultFacts& faults, const History& history);
 
 // The two steps of progress_of, before and after the outputs are compared.
-Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool has_settled);
+Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool has_settled, Credit credit);
 void add_expectations(const Baseline& baseline, const FaultFacts& faults, const History& history,
                       Progress& progress);
 

@@ -1,6 +1,7 @@
 #include "harness/check/oracle/replays.h"
 
 #include <algorithm>
+#include <functional>
 
 namespace wt::harness::oracle {
 namespace {
@@ -40,6 +41,11 @@ Start start_of(const Delivery& delivery, const History& history) {
       start.request = index;
     start.has_reset |= request.wants_earliest && std::ranges::count(request.partitions, partition) > 0;
   }
+  // A consumer that seeks at once may show no group of its own.
+  const auto fits = [&](const std::string& group) {
+    return delivery.reader && delivery.reader->may_be_in(group);
+  };
+  if (std::ranges::any_of(start.groups, fits)) std::erase_if(start.groups, std::not_fn(fits));
   return start;
 }
 
@@ -52,7 +58,7 @@ std::optional<Replay> ignored_commit(const Delivery& delivery, const Start& star
         one.topics == std::vector{at.topic})
       replay = {{at.topic, at.partition}, one.time_ns, delivery.time_ns};
   }
-  // A Fetch names no group, so all of the client's groups that read the topic must have committed.
+  // All groups that fit the reader must have committed.
   std::map<std::string, const OffsetCommit*> last_commits;
   for (const OffsetCommit& commit : history.commits) {
     const std::string& group = history.requests[commit.request].group;
