@@ -4,6 +4,7 @@
 #include <wavetank/rapidcheck.h>
 #include <wavetank/scenario.h>
 
+#include <filesystem>
 #include <future>
 #include <iostream>
 #include <thread>
@@ -91,6 +92,11 @@ TEST_CASE("campaigns", "[features]") {
   const sim::Result refused =
       campaign.run_with([](sim::Run& run) { const sim::Process tool(run, "tool", {"true"}); }, {});
   CHECK(refused.report().find("cannot run below the scheduler") != std::string::npos);
+  // Here equal recordings have one name, so the second failure must not delete the first one's.
+  const auto fails = [](sim::Run& run) { run.expect(false, "order.lost"); };
+  const std::string first = campaign.run_with(fails, {}).failures.at(0).recording;
+  REQUIRE(campaign.run_with(fails, {}).failures.at(0).recording == first);
+  CHECK(std::filesystem::exists(first));
 }
 
 TEST_CASE("stuck") {
