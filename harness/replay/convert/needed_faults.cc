@@ -73,7 +73,15 @@ std::vector<Trouble> troubles_caused_by(const std::set<std::string>& sorts, cons
   return gone;
 }
 
+// Raw steps repeat a write whatever its response was, so the log has the copy even without the fault. Only
+// the write that expects no acknowledgement tells a duplicate from a record that was written twice.
+bool is_raw_write(const Step& step) {
+  return (step.word() == "request" && text_at(step.call, "api") == "Produce") ||
+         (step.word() == "pulsar_request" && text_at(step.call, "command") == "SEND");
+}
+
 bool can_assert(const Step& step, const Trouble& trouble) {
+  if (trouble.kind == Trouble::Kind::duplicate && is_raw_write(step)) return true;
   if (step.word() == "pulsar_request") return text_at(step.call, "receive") == "message";
   if (step.word() == "request")
     return requests::traits_of(text_at(step.call, "api")).purpose == requests::Purpose::fetch;
