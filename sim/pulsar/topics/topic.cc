@@ -327,10 +327,11 @@ std::optional<Refusal> Topic::refuse_consumer(const CommandSubscribe& command) c
                    "Topic[{" + name_ + "}] doesn't support " + std::string(type) + " sub type!"};
   }
   if (std::optional<Refusal> full = is_new ? refuse_further_subscription() : std::nullopt) return full;
+  if (limits_.consumers <= 0) return std::nullopt;
   std::int64_t consumers = 0;
   for (const auto& [name, subscription] : subscriptions_)
     consumers += static_cast<std::int64_t>(subscription->consumers().size());
-  if (limits_.consumers > 0 && consumers >= limits_.consumers)
+  if (consumers >= limits_.consumers)
     return Refusal{ServerError::consumer_busy, "Topic reached max consumers limit"};
   return std::nullopt;
 }
