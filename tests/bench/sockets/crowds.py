@@ -2,7 +2,7 @@
 """Checks that ten times the partitions, groups, connections or subscriptions cost at most 12 times as much.
 
 Each load is served and recorded. The script then measures every query, the commands that concern the whole cluster,
-and the programs that read the recording.
+the methods of the C++ and Python interfaces, and the programs that read the recording.
 """
 from __future__ import annotations
 
@@ -13,17 +13,25 @@ import os
 import resource
 import socket
 import struct
+import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Callable, Iterable
-from contextlib import ExitStack
+from contextlib import ExitStack, chdir
 from functools import partial
+from pathlib import Path
 
 from growth import Cost, batch_of, cost_of, cpu_seconds, peak_mib, serving, text_field
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "packages/python"))
+from wavetank import Wavetank
 
 LIMIT = 12
 # A shorter time is mostly noise, so a row counts as if it had taken this long.
 LEAST_SECONDS = 0.005
+# A query counts with its fastest call. The first one also pays for memory that the process did not have yet.
+CALLS = 3
 PRODUCE, FETCH, COMMIT, OFFSETS, FIND, JOIN, SYNC = 0, 1, 8, 9, 10, 11, 14
 ORDERS: dict[str, object] = {"topic": "orders"}
 QUERIES: dict[str, dict[str, object]] = {
@@ -31,7 +39,21 @@ QUERIES: dict[str, dict[str, object]] = {
                                    "connections", "requests", "refusals", "clients", "status", "warnings",
                                    "test_result", "incidents", "deliveries", "overview", "live_view")
 } | {f"get_{name}": ORDERS for name in ("topic", "partition", "partition_storage", "subscriptions")}
-COMMANDS: dict[str, dict[str, object]] = {"read_records": ORDERS, "dump": {}, "reset": {}}
+BROKER: dict[str, object] = {"broker": 1}
+NAME: dict[str, object] = {"name": "orders"}
+# Each series starts with the whole load.
+COMMANDS: list[dict[str, dict[str, object]]] = [
+    {"read_records": ORDERS, "dump": {}, "compact_topic": ORDERS, "advance": {"ms": 10_000}, "reset": {}},
+    {"pause_broker": BROKER, "resume_broker": BROKER, "clear_topic": ORDERS, "delete_topic": NAME},
+    {"crash_controller": {}, "restart_controller": {}, "crash_broker": BROKER, "restart_broker": BROKER},
+]
+PYTHON_CALLS: dict[str, Callable[[Wavetank], object]] = {
+    "topics": Wavetank.topics, "transactions": Wavetank.transactions, "warnings": Wavetank.warnings,
+    "records": lambda tank: tank.records("orders"),
+    "each_partition": lambda tank: [tank.partition("orders", one.partition) for one in tank.records("orders")],
+    "each_group": lambda tank: [tank.group(name) for name in tank.groups()],
+    "dump": lambda tank: tank.dump("dump"), "story": Wavetank.story, "reset": Wavetank.reset,
+}
 READERS = (("replay",), ("report",), ("inspect", "--story"), ("convert",))
 
 
@@ -52,7 +74,7 @@ class Server:
     def __init__(self, addresses: dict[str, str], connections: ExitStack) -> None:
         self.kafka = addresses["kafka"]
         self.connections = connections
-        self.control = http.client.HTTPConnection(addresses["control"].removeprefix("http://"))
+        self.control = http.client.HTTPConnection(addresses["control"].removeprefix("http://").rstrip("/"))
         connections.callback(self.control.close)
 
     def request(self, method: str, path: str, body: str | None = None) -> bytes:
@@ -171,36 +193,68 @@ def serve_load(program: str, load: Load, size: int, recording: str) -> dict[str,
         server.run("track_requests", limit=10 * size)
         costs = {"serve": cost_in(pid, partial(load, server, size))}
         for query, fields in QUERIES.items():
-            costs[query] = cost_in(pid, partial(server.run, query, **fields))
+            costs[query] = min(cost_in(pid, partial(server.run, query, **fields)) for _ in range(CALLS))
         return costs | {"story": cost_in(pid, partial(server.request, "GET", "/v1/story"))}
 
 
-def run_commands(program: str, recording: str) -> dict[str, Cost]:
+def run_commands(program: str, recording: str, commands: dict[str, dict[str, object]]) -> dict[str, Cost]:
     """They run in a resumed cluster, so that the recording has the load alone."""
     with serving(program, "--resume", recording, "--no-record") as (pid, addresses), ExitStack() as opened:
         server = Server(addresses, opened)
-        return {name: cost_in(pid, partial(server.run, name, **fields)) for name, fields in COMMANDS.items()}
+        return {name: cost_in(pid, partial(server.run, name, **fields)) for name, fields in commands.items()}
 
 
-def costs_of(program: str, load: Load, size: int, folder: str) -> dict[str, Cost]:
-    recording = f"{folder}/{size}.wtj"
-    costs = serve_load(program, load, size, recording) | run_commands(program, recording)
-    return costs | {" ".join(words): cost_of(program, *words, recording) for words in READERS}
+def call_python(program: str, recording: str) -> dict[str, Cost]:
+    """The time is that of the server and the package together."""
+    costs = {}
+    with serving(program, "--resume", recording) as (pid, addresses), chdir(Path(recording).parent):
+        tank = Wavetank(attach=addresses["control"])
+        for name, call in PYTHON_CALLS.items():
+            before = time.process_time()
+            seconds, mib = cost_in(pid, partial(call, tank))
+            costs[f"Python {name}"] = seconds + time.process_time() - before, mib
+    return costs
+
+
+def call_cpp(program: str, load: Load, size: int) -> dict[str, Cost]:
+    with (subprocess.Popen(Path(program).with_name("embed_calls"), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                           text=True) as process, ExitStack() as opened):
+        def call(name: str) -> None:
+            assert process.stdin is not None
+            assert process.stdout is not None
+            print(name, file=process.stdin, flush=True)
+            assert process.stdout.readline().strip() == name
+
+        assert process.stdout is not None
+        addresses = json.loads(process.stdout.readline())
+        server = Server(addresses, opened)
+        server.run("track_requests", limit=10 * size)
+        load(server, size)
+        return {f"C++ {name}": cost_in(process.pid, partial(call, name)) for name in addresses["calls"].split()}
+
+
+def costs_of(program: str, load: Load, size: int) -> dict[str, Cost]:
+    with tempfile.TemporaryDirectory() as folder:
+        recording = f"{folder}/run.wtj"
+        costs = serve_load(program, load, size, recording)
+        for commands in COMMANDS:
+            costs |= run_commands(program, recording, commands)
+        costs |= call_python(program, recording) | call_cpp(program, load, size)
+        return costs | {" ".join(words): cost_of(program, *words, recording) for words in READERS}
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", required=True, help="the folder of the wavetank program")
+    parser.add_argument("--bin", required=True, help="the folder of the programs wavetank and embed_calls")
     parser.add_argument("--size", type=int, default=200, help="the smaller of the two sizes")
     parser.add_argument("--only", choices=LOADS, help="measure only this load")
     options = parser.parse_args()
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    program = os.path.join(options.bin, "wavetank")
+    program = os.path.abspath(os.path.join(options.bin, "wavetank"))
     worst = 0.0
     for name in [options.only] if options.only else LOADS:
-        with tempfile.TemporaryDirectory() as folder:
-            usual, large = (costs_of(program, LOADS[name], factor * options.size, folder) for factor in (1, 10))
+        usual, large = (costs_of(program, LOADS[name], factor * options.size) for factor in (1, 10))
         for row, (seconds, mib) in usual.items():
             cpu, memory = large[row][0] / max(seconds, LEAST_SECONDS), large[row][1] / mib
             print(f"{name:21} {row:22} {seconds:7.3f} s to {large[row][0]:7.3f} s ({cpu:5.1f} times), "
