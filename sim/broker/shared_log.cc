@@ -123,6 +123,7 @@ AppendResult SharedLog::to_result(const stream::AppendResult& appended) {
 
 Task<AppendResult> SharedLog::append(const std::vector<formats::Entry>& entries) {
   const stream::StreamPtr stream = stream_;
+  WT_INVARIANT(stream != nullptr, "partition.append.open", "a leader appends to a log that is not open");
   std::vector<formats::Entry> own = entries;
   const stream::AppendResult appended = co_await stream->append(std::move(own));
   co_return to_result(appended);
