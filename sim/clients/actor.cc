@@ -396,6 +396,9 @@ Task<Outcome> Actor::commit() {
   std::vector<std::size_t> writes;
   for (const auto& [partition, position] : consumer_->positions()) {
     if (history_ == nullptr || position < 0) continue;
+    // A consumer outside the group sets its offsets as an operator's tool does.
+    if (history_->clients[self_].group.empty())
+      note_leap(options_.consumer->member.group, partition, position);
     writes.push_back(history_->offset_writes.size());
     history_->offset_writes.push_back(
         {options_.consumer->member.group,

@@ -88,8 +88,8 @@ std::vector<History::Read> records_due(const History& history, const Audit& audi
                                        const Audit::ShareGroup& group) {
   std::vector<History::Read> due;
   for (const History::Read& read : history.reads) {
-    // An earlier judge has read a former topic under the same name.
-    if (history.clients[read.client].name == audit.committed && group.start_offsets.contains(read.place) &&
+    // The reader of an earlier judge has had the same name, and has read what may since have been removed.
+    if (read.client == writes.reader_of_committed() && group.start_offsets.contains(read.place) &&
         (!audit.deleted.contains(read.place.first) ||
          audit.knows_only_successor(read.client, read.place.first)))
       due.push_back(read);

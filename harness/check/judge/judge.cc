@@ -11,6 +11,7 @@
 #include "harness/check/history/history_parts.h"
 #include "harness/check/history/history_writes.h"
 #include "harness/check/history/share_check.h"
+#include "harness/check/judge/aftermath.h"
 #include "harness/check/judge/exactly_once.h"
 #include "harness/check/judge/log_model.h"
 #include "harness/check/judge/models.h"
@@ -171,6 +172,7 @@ class Judge {
   bool read_final_logs() {
     if (options_.keep_down && !serves_without(*options_.keep_down)) return false;
     heal(Minority());
+    if (options_.takes_over) start_ineligible_brokers(ending_, stage_, witness_.settings());
     const TimeNs healed_ns = cluster_.kernel().now();
     const auto are_done = [this, healed_ns] {
       if (cluster_.kernel().now() - healed_ns > kMinute_ns) remove_stalled_clients();
@@ -181,8 +183,15 @@ class Judge {
       free_transactions(healed_ns);
       return instability();
     };
-    if (!ending_.wait(are_done)) return stuck("client", "not every client is done");
-    if (!ending_.wait(is_stable)) return stuck("partition", "not every partition is well again");
+    const auto comes_to_rest = [&] {
+      if (!ending_.wait(are_done)) return stuck("client", "not every client is done");
+      return ending_.wait(is_stable) || stuck("partition", "not every partition is well again");
+    };
+    if (!comes_to_rest() || (options_.takes_over && write_behind_losses(ending_) && !comes_to_rest()))
+      return false;
+    if (!hanging_ && !let_transactions_complete(ending_, witness_.excuses()))
+      return stuck("transaction", "not every transaction is complete");
+    witness_.look_at_all_positions();
     ending_.note_ends();
     audit_.deleted.insert(witness_.known().deleted.begin(), witness_.known().deleted.end());
     audit_.successors = witness_.known().successors;
@@ -195,6 +204,9 @@ class Judge {
     for (const WorkloadCheck& workload : workload_checks()) {
       if (!workload.drain(ending_)) return stuck(workload.subject, workload.stuck);
     }
+    if (witness_.positions().misses_share_starts() && let_coordinators_load(ending_))
+      witness_.positions().note_missing_share_starts();
+    witness_.look_at_all_positions();
     reads_begun_ = history_.last;
     read_all(kAllReader, "read_uncommitted", audit_.all);
     read_all(kCommittedReader, "read_committed", audit_.committed);
@@ -257,18 +269,22 @@ class Judge {
     const std::optional<clients::History> kept = without_trimmed_records(history);
     clients::check_share_groups(kept ? *kept : history, audit, findings);
     for (const auto model : {check_records, check_offsets, check_positions, check_responses, check_listings,
-                             check_share_offsets, check_schema_ids, check_schemas, check_fencing})
+                             check_schema_ids, check_schemas, check_fencing})
       model(history, audit, findings);
     witness_.check_removals(history, audit, findings);
     witness_.restarts().report(findings);
     check_changes(history, audit, findings);
     witness_.appends().check_retries(audit, options_.wants_exactly_once, findings);
+    const check::ShareStarts& share_starts = witness_.positions().share_starts();
+    check_share_offsets(history, audit, share_starts, clients::kEndOfRun, findings);
+    witness_.cursors().report(findings);
     for (const clients::History::Moment moment : clients::moments_before_losses(audit)) {
       const clients::HistoryPart part = clients::part_before_loss(history, audit, moment);
       clients::check_history(part.history, part.audit, findings);
       clients::check_share_groups(part.history, part.audit, findings);
       check_offsets(part.history, part.audit, findings);
       check_responses(part.history, part.audit, findings);
+      check_share_offsets(history, part.audit, share_starts, moment, findings);
     }
     return findings;
   }
@@ -444,6 +460,8 @@ class Judge {
     const clients::LossEffects effects = ending_.losses();
     std::map<std::string, std::set<clients::History::Place>> groups;
     for (const clients::History::OffsetWrite& write : history_.offset_writes) {
+      // A raw request may name a group that no consumer can have. The witness samples its offsets.
+      if (history_.clients[write.commit.client].is_admin) continue;
       if (!effects.groups.contains(write.group) && ending_.ends().contains(write.commit.place))
         groups[write.group].insert(write.commit.place);
     }

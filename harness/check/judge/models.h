@@ -6,6 +6,10 @@
 
 #include "harness/check/history/history_check.h"
 
+namespace wt::harness::check {
+struct ShareStarts;
+}
+
 namespace wt::harness::scenario {
 
 // Every part of a record, and its entry format, as each protocol must show them.
@@ -18,8 +22,9 @@ void check_positions(const clients::History& history, const clients::Audit& audi
 // Look-ups of offsets, and descriptions of producers, transactions and groups.
 void check_responses(const clients::History& history, const clients::Audit& audit,
                      clients::Findings& findings);
-// The start offsets of share groups.
+// The start offsets of share groups, up to that moment.
 void check_share_offsets(const clients::History& history, const clients::Audit& audit,
+                         const check::ShareStarts& starts, clients::History::Moment until,
                          clients::Findings& findings);
 // Lists of groups and partitions.
 void check_listings(const clients::History& history, const clients::Audit& audit,

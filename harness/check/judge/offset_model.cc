@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
+#include "harness/check/judge/exchanges.h"
 #include "harness/check/judge/final_logs.h"
-#include "harness/check/judge/models.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -13,14 +13,45 @@ namespace {
 using clients::AnomalyKind;
 using clients::Doubt;
 using clients::Fate;
-using clients::History;
 
 // The offset of one group in one partition.
 struct OffsetRegister {
   std::vector<const History::OffsetWrite*> writes;
   std::vector<const History::OffsetRead*> reads;
+  // The raw fetches. One that has not asked for stable offsets need not show those of transactions.
+  struct Fetch {
+    History::OffsetRead read;
+    bool is_stable = false;
+  };
+  std::vector<Fetch> fetches;
   std::multimap<std::int64_t, const History::Write*> outputs;  // By the offset of their input.
 };
+
+using OffsetRegisters = std::map<std::pair<std::string, History::Place>, OffsetRegister>;
+
+// Only real clients can have moved a group to which the history has no write.
+void add_raw_fetch(const History::Exchange& exchange, OffsetRegisters& all) {
+  const object request = parsed_body(exchange.request);
+  const value response = parsed_body(exchange.response);
+  const auto add_group = [&](const std::string& id, const value& told) {
+    if (const std::string code = text_at(told, "errorCode"); !code.empty() && code != "NONE") return;
+    each_listed_partition(told, [&](const History::Place& place, const value& partition) {
+      const auto known = all.find({id, place});
+      if (known == all.end() || known->second.writes.empty() || text_at(partition, "errorCode") != "NONE")
+        return;
+      // `led` has no topic if the request was addressed to a coordinator.
+      known->second.fetches.push_back({{.group = id,
+                                        .place = place,
+                                        .offset = number_at(partition, "committedOffset"),
+                                        .begun = exchange.begun,
+                                        .ended = exchange.ended,
+                                        .is_fresh = exchange.led && exchange.led->first.empty()},
+                                       json_access::flag_at(request, "requireStable")});
+    });
+  };
+  add_group(text_at(request, "groupId"), response);
+  for (const value& group : items(member(response, "groups"))) add_group(text_at(group, "groupId"), group);
+}
 
 class OffsetModel {
  public:
@@ -28,7 +59,7 @@ class OffsetModel {
       : history_(history), audit_(audit), logs_(history, audit), findings_(findings) {}
 
   void run() {
-    std::map<std::pair<std::string, History::Place>, OffsetRegister> all;
+    OffsetRegisters all;
     for (const History::OffsetWrite& write : history_.offset_writes)
       all[{write.group, write.commit.place}].writes.push_back(&write);
     for (const History::OffsetRead& read : history_.offset_reads)
@@ -37,6 +68,9 @@ class OffsetModel {
       if (write.input)
         all[{history_.clients[write.client].group, write.input->first}].outputs.emplace(write.input->second,
                                                                                         &write);
+    }
+    for (const History::Exchange& exchange : history_.exchanges) {
+      if (exchange.api == "OffsetFetch") add_raw_fetch(exchange, all);
     }
     for (const auto& [key, one] : all) {
       if (logs_.effects().groups.contains(key.first)) continue;
@@ -48,7 +82,10 @@ class OffsetModel {
   void check(const std::string& group, const History::Place& place, const OffsetRegister& one) {
     inexact_from_ = audit_.offset_deletion_after(group, place, 0);
     for (const History::OffsetRead* const read : one.reads) {
-      if (!audit_.is_deleted_at(place.first, read->ended)) check_read(one, *read);
+      if (!audit_.is_deleted_at(place.first, read->ended)) check_read(one, *read, true);
+    }
+    for (const auto& [read, is_stable] : one.fetches) {
+      if (!audit_.is_deleted_at(place.first, read.ended)) check_read(one, read, is_stable);
     }
     for (const History::OffsetWrite* const write : one.writes) {
       if (write->commit.fate != Fate::refused && (write->transaction == 0 || write->may_be_astray))
@@ -71,7 +108,7 @@ class OffsetModel {
     return Doubt().or_if(inexact_from_ < at, {"more than its transactions had moved the group by then"});
   }
 
-  void check_read(const OffsetRegister& one, const History::OffsetRead& read) {
+  void check_read(const OffsetRegister& one, const History::OffsetRead& read, bool is_stable) {
     const bool follows_reset = read.ended > audit_.first_reset && read.offset >= 0;
     if (follows_reset && may_be_log_start(read)) return loosen(read.ended);
     // A replica that has missed the clearing can lead with an earlier log start.
@@ -88,9 +125,9 @@ class OffsetModel {
     const auto explains = [&](const History::OffsetWrite* write) { return may_have_set(*write, read); };
     if (read.offset >= 0 && std::ranges::none_of(one.writes, explains))
       return complain(", which no commit and no committed transaction has set.", of_reset);
-    const History::Commit* const surely_newer = find_newer(one, read, false);
+    const History::Commit* const surely_newer = find_newer(one, read, is_stable, false);
     if (const History::Commit* const newer =
-            surely_newer != nullptr ? surely_newer : find_newer(one, read, true))
+            surely_newer != nullptr ? surely_newer : find_newer(one, read, is_stable, true))
       complain(absl::StrCat(" after '", history_.clients[newer->client].name, "' has committed ",
                             newer->offset, "."),
                of_reset.or_if(!read.is_fresh, clients::kFormerLeader)
@@ -118,7 +155,7 @@ class OffsetModel {
 
   // Returns a commit that had replaced the offset before the read began, or null.
   const History::Commit* find_newer(const OffsetRegister& one, const History::OffsetRead& read,
-                                    bool needs_sure_deletion) const {
+                                    bool is_stable, bool needs_sure_deletion) const {
     History::Moment written = 0;
     for (const History::OffsetWrite* const write : one.writes) {
       if (!may_have_set(*write, read)) continue;
@@ -126,7 +163,7 @@ class OffsetModel {
       written = std::max(written, write->commit.ended);
     }
     for (const History::OffsetWrite* const write : one.writes) {
-      const History::Moment confirmed = confirmation_of(*write);
+      const History::Moment confirmed = is_stable || write->transaction == 0 ? confirmation_of(*write) : 0;
       if (confirmed == 0 || confirmed > read.begun || write->commit.begun <= written) continue;
       if (read.offset >= 0 || audit_.offset_deletion_after(read.group, read.place, write->commit.begun,
                                                            needs_sure_deletion) > read.ended)
@@ -186,7 +223,7 @@ class OffsetModel {
 }  // namespace
 
 void check_offsets(const History& history, const clients::Audit& audit, clients::Findings& findings) {
-  if (history.offset_reads.empty()) return;
+  if (history.offset_reads.empty() && history.offset_writes.empty()) return;
   OffsetModel(history, audit, findings).run();
 }
 

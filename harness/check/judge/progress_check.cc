@@ -81,8 +81,9 @@ class ProgressCheck {
   struct Canary {
     std::string client;
     std::string task;
-    std::string partition;  // The only one that it needs. Without one, it needs the coordinators.
+    std::string partition;  // The only one that it needs besides the canaries' own.
     object response;
+    bool needs_coordinators = false;
   };
 
   static std::string name_of(const Place& place) { return absl::StrCat(place.first, "-", place.second); }
@@ -184,11 +185,12 @@ class ProgressCheck {
                   const std::string& partition = "") {
     const std::string client = absl::StrCat(demand_.canary, "-", canaries_.size());
     const bool is_pulsar = std::string_view(kind).starts_with("pulsar");
+    const bool needs_coordinators = partition.empty() || options.contains("transactional_id");
     options[is_pulsar ? "operation_timeout_ms" : "request_timeout_ms"] = kCanaryTimeout_ms;
     stage_.execute({{"do", "add_client"}, {"name", client}, {kind, options}});
     const std::string response =
         stage_.execute({{"do", "run_program"}, {"client", client}, {"operations", operations}});
-    canaries_.push_back({client, task, partition, cluster::parse_answer(response)});
+    canaries_.push_back({client, task, partition, cluster::parse_answer(response), needs_coordinators});
   }
   object canary_send(const Place& place) const {
     return {
@@ -197,6 +199,9 @@ class ProgressCheck {
         {"partition", place.second},
         {"key", "canary"},
         {"value", array(1, cluster::json::value(absl::StrCat(demand_.canary, "-", canaries_.size(), "-%")))}};
+  }
+  array canary_transaction(const Place& place) const {
+    return {object{{"do", "begin_transaction"}}, canary_send(place), object{{"do", "commit_transaction"}}};
   }
   void add_canaries() {
     const Place own(demand_.canary, 0);
@@ -208,7 +213,15 @@ class ProgressCheck {
     if (!can_coordinate()) return;
     const object poll{{"do", "poll"}, {"count", 1}, {"wait_ms", to_ms(kHour_ns)}};
     add_canary("commit a transaction", "kafka_producer", {{"transactional_id", own.first}},
-               {object{{"do", "begin_transaction"}}, canary_send(own), object{{"do", "commit_transaction"}}});
+               canary_transaction(own));
+    // A marker must also find the leader that stands in for a preferred one.
+    for (const Place& place : available_partitions()) {
+      if (!controller::is_internal_topic(place.first) &&
+          !is_up(cluster_.image()->topic(place.first)->partition(place.second)->preferred_leader()))
+        add_canary("commit a transaction in " + name_of(place), "kafka_producer",
+                   {{"transactional_id", absl::StrCat(own.first, "-", canaries_.size())}},
+                   canary_transaction(place), name_of(place));
+    }
     add_canary("read and commit in a group", "kafka_consumer",
                {{"group", own.first},
                 {"topics", array(1, cluster::json::value(own.first))},
@@ -245,7 +258,7 @@ class ProgressCheck {
     std::set<std::string> existing;
     for (const Place& place : available_partitions()) existing.insert(name_of(place));
     for (Canary& canary : canaries_) {
-      if (canary.partition.empty() ? !has_coordinators : unavailable_.contains(canary.partition)) continue;
+      if (canary.needs_coordinators ? !has_coordinators : unavailable_.contains(canary.partition)) continue;
       if (!canary.partition.empty() && !existing.contains(canary.partition)) continue;
       if (is_pending(canary.response)) return "a new client cannot " + canary.task;
       if (canary.response.contains("error"))

@@ -24,18 +24,6 @@ std::map<clients::History::Place, std::int64_t> stored_starts(Ending& ending, co
   return starts;
 }
 
-// Only a coordinator that has loaded its log shows a start, and a step in the background may still move one.
-bool let_coordinators_load(Ending& ending) {
-  cluster::Cluster& cluster = ending.cluster();
-  controller::ImagePtr image;
-  TimeNs since_ns = 0;
-  return ending.wait([&] {
-    if (std::exchange(image, cluster.image()) != cluster.image() || !cluster.settled())
-      since_ns = cluster.kernel().now();
-    return cluster.kernel().now() - since_ns >= kSecond_ns ? "" : "the leaders keep changing";
-  });
-}
-
 // Members accept records until the start offsets have reached the ends of the logs.
 bool drain_share_groups(Ending& ending) {
   std::map<std::string, Ending::Group> all;
@@ -65,6 +53,18 @@ bool drain_share_groups(Ending& ending) {
 }
 
 }  // namespace
+
+// Only a coordinator that has loaded its log shows a start, and a step in the background may still move one.
+bool let_coordinators_load(Ending& ending) {
+  cluster::Cluster& cluster = ending.cluster();
+  controller::ImagePtr image;
+  TimeNs since_ns = 0;
+  return ending.wait([&] {
+    if (std::exchange(image, cluster.image()) != cluster.image() || !cluster.settled())
+      since_ns = cluster.kernel().now();
+    return cluster.kernel().now() - since_ns >= kSecond_ns ? "" : "the leaders keep changing";
+  });
+}
 
 WorkloadCheck share_group_check() {
   return {.drain = &drain_share_groups, .subject = "group", .stuck = "a share group does not get on"};

@@ -82,7 +82,7 @@ bool can_be_drained(Ending& ending, const clients::History::Subscription& subscr
 }
 
 // Returns the subscriptions without a living consumer, by topic and name. Each is transactional if any of its
-// consumers was.
+// consumers was, and compacted if all were.
 std::map<std::pair<std::string, std::string>, clients::History::Subscription> abandoned_subscriptions(
     Ending& ending) {
   std::map<std::pair<std::string, std::string>, clients::History::Subscription> all;
@@ -91,6 +91,7 @@ std::map<std::pair<std::string, std::string>, clients::History::Subscription> ab
     const clients::History::Subscription& own = *known.subscription;
     clients::History::Subscription& agreed = all.try_emplace({own.topic, own.name}, own).first->second;
     agreed.order = std::min(agreed.order, own.order);
+    agreed.compacted = agreed.compacted && own.compacted;
     agreed.transactional = agreed.transactional || own.transactional;
   }
   for (const clients::History::Client& known : ending.living()) {
@@ -153,6 +154,7 @@ std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std
     }
     const cluster::json::object options{{"topic", subscription.topic},
                                         {"subscription", subscription.name},
+                                        {"read_compacted", subscription.compacted},
                                         {"type", kTypes.at(static_cast<std::size_t>(subscription.order))}};
     ending.outcome_of({{"do", "add_client"},
                        {"name", "audit of " + subscription.name + " in " + subscription.topic},

@@ -21,6 +21,9 @@ WorkloadCheck consumer_group_check();
 WorkloadCheck share_group_check();
 WorkloadCheck subscription_check();
 
+// Returns false if the leaders keep changing.
+bool let_coordinators_load(Ending& ending);
+
 // Gives a new consumer to each subscription of these topics whose consumers have left a backlog behind.
 // Returns the names of those that cannot have one.
 std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std::string>& topics);

@@ -32,13 +32,14 @@ constexpr AnomalyKinds kAfterFalseOutcome(Kind::aborted_read, Kind::early_read, 
                                           Kind::offset, Kind::reprocessed, Kind::unprocessed, Kind::response,
                                           Kind::aborted_ack, Kind::undone, Kind::undelivered, Kind::skipped,
                                           Kind::unseen);
-constexpr AnomalyKinds kAfterFalseOffset(Kind::unseen, Kind::rewound, Kind::offset, Kind::reprocessed,
-                                         Kind::unprocessed);
+constexpr AnomalyKinds kAfterMovedGroup(Kind::unseen, Kind::rewound, Kind::reprocessed, Kind::unprocessed);
+constexpr AnomalyKinds kAfterFalseOffset = kAfterMovedGroup | AnomalyKinds(Kind::offset);
 constexpr AnomalyKinds kOfSubscriptions(Kind::undone, Kind::undelivered, Kind::overtaken, Kind::aborted_ack,
                                         Kind::stale, Kind::uncompacted, Kind::reprocessed);
-constexpr AnomalyKinds kOfShareGroups(Kind::redelivered, Kind::abandoned, Kind::response, Kind::unapplied);
+constexpr AnomalyKinds kOfShareGroups(Kind::redelivered, Kind::abandoned, Kind::response, Kind::unapplied,
+                                      Kind::position);
 constexpr AnomalyKinds kAfterFalsePosition =
-    kOfSubscriptions | kOfShareGroups | AnomalyKinds(Kind::backwards, Kind::skipped, Kind::position);
+    kOfSubscriptions | kOfShareGroups | AnomalyKinds(Kind::backwards, Kind::skipped);
 constexpr AnomalyKinds kAfterDamage =
     kAfterFalseWrite | kAfterFalseOutcome | kAfterFalseOffset | kAfterFalsePosition |
     AnomalyKinds(Kind::unsent, Kind::damaged, Kind::misread, Kind::withheld, Kind::unapplied);
@@ -187,7 +188,8 @@ void ExcuseWatch::add_unless_refused(const kafka::RequestContext& request, Excus
   unanswered_.emplace(at, std::move(excuse));
 }
 
-void ExcuseWatch::see_request(const kafka::RequestContext& request, const FaultNames& names, bool is_raw) {
+void ExcuseWatch::see_request(const kafka::RequestContext& request, const FaultNames& names, bool is_raw,
+                              bool knows_offsets) {
   const std::string api = request.request.api->name;
   const std::string reason = is_raw ? "a raw " + api + " was sent" : "a real client has sent " + api;
   const Gap gap = is_raw ? Gap::waived : Gap::real_clients;
@@ -199,7 +201,8 @@ void ExcuseWatch::see_request(const kafka::RequestContext& request, const FaultN
       case Target::group:
         for (const std::string& group : names.groups) {
           for (const Place& place : places)
-            add_unless_refused(request, {gap, reason, row.kinds, place, group});
+            add_unless_refused(request,
+                               {gap, reason, knows_offsets ? kAfterMovedGroup : row.kinds, place, group});
         }
         break;
       case Target::share_group:
@@ -282,8 +285,8 @@ void ExcuseWatch::see_damage(Gap gap, std::string reason, const Place& place) {
 }
 
 void ExcuseWatch::see_loaded_offset(const Place& place, const std::string& group) {
-  add({Gap::intervention, "a loaded file has set an offset of '" + group + "'", kAfterFalseOffset, place,
-       group});
+  add({Gap::intervention, "a loaded file has set an offset of '" + group + "'",
+       kAfterFalseOffset | AnomalyKinds(Kind::position), place, group});
 }
 
 void ExcuseWatch::see_moved_subscription(Gap gap, const std::string& reason, const Place& place,

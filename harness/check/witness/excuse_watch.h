@@ -30,7 +30,9 @@ class ExcuseWatch {
   // Whether see_request() can make an excuse of a request with this API key.
   static bool can_interfere(std::int16_t api_key);
   // Takes a request of a real client, or a raw one. It excuses nothing if the broker refuses it.
-  void see_request(const kafka::RequestContext& request, const FaultNames& names, bool is_raw);
+  // With `knows_offsets`, the history has the offsets that it commits.
+  void see_request(const kafka::RequestContext& request, const FaultNames& names, bool is_raw,
+                   bool knows_offsets);
   void see_append(const Place& place, const Append& append, bool verifies_transactions);
   void see_stall() { has_stalled_ = true; }
   bool has_stalled() const noexcept { return has_stalled_; }

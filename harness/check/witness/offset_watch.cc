@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/controller/names.h"
 #include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/offsets.h"
@@ -36,6 +37,34 @@ void OffsetWatch::see_commit(const kafka::RequestContext& request, const std::st
                      if (fate == Fate::done && is_of_member && joined != joined_ms_.end())
                        joined->second = now_ms;
                    });
+}
+
+bool OffsetWatch::note_raw_commit(const kafka::RequestContext& request, std::uint32_t client) {
+  const auto* const commit = request.request.body.get<kafka::OffsetCommitRequest>();
+  const auto has_plain_name = [](const auto& topic) {
+    return !topic.name.empty() && controller::kafka_topic_name(topic.name) == topic.name;
+  };
+  if (commit == nullptr || commit->retention_time_ms != -1 ||
+      !std::ranges::all_of(commit->topics, has_plain_name))
+    return false;
+  for (const auto& topic : commit->topics) {
+    for (const auto& partition : topic.partitions) {
+      const History::Place place(topic.name, partition.partition_index);
+      requests_.follow(request, "", place, [this, index = history_.offset_writes.size()](Fate fate) {
+        History::Commit& noted = history_.offset_writes[index].commit;
+        noted.fate = fate;
+        noted.comes_late = fate == Fate::unknown;
+        noted.ended = ++history_.last;
+      });
+      history_.offset_writes.push_back({.group = commit->group_id,
+                                        .commit = {.client = client,
+                                                   .place = place,
+                                                   .offset = partition.committed_offset,
+                                                   .comes_late = true,
+                                                   .begun = ++history_.last}});
+    }
+  }
+  return true;
 }
 
 void OffsetWatch::see_deletion(const kafka::RequestContext& request, const std::string& group,

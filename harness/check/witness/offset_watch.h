@@ -19,6 +19,9 @@ class OffsetWatch {
       : history_(history), audit_(audit), requests_(requests), retention_ms_(retention_ms) {}
 
   void see_request(const kafka::RequestContext& request, std::int64_t now_ms);
+  // Adds the offsets of an admin client's OffsetCommit to the history. Returns false for any other request,
+  // and for one whose effect the model of offsets does not know.
+  bool note_raw_commit(const kafka::RequestContext& request, std::uint32_t client);
   void see_expiry(const std::string& group, const clients::History::Place& place, std::int64_t now_ms);
   // A client cannot know that all attempts of a failed commit were refused.
   void settle_refused_commits();

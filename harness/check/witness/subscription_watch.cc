@@ -155,21 +155,26 @@ void SubscriptionWatch::note_passed(const broker::Partition& leader,
   for (const std::uint32_t send : due) passed->second.sends.erase(send);
 }
 
-void SubscriptionWatch::see_move(const events::CursorMove& move) {
-  if (move.is_about_storing()) return see_storing(move);
+bool SubscriptionWatch::see_move(const events::CursorMove& move) {
+  using Cause = events::CursorMove::Cause;
+  if (move.is_about_storing()) {
+    see_storing(move);
+    return false;
+  }
   const broker::Partition& leader = move.leader;
   const pulsar::Subscription& subscription = move.subscription;
-  if (move.cause == events::CursorMove::Cause::seek ||
-      (move.cause == events::CursorMove::Cause::trim && move.to > 0))
-    return note_passed(leader, subscription);
+  if (move.cause == Cause::seek || (move.cause == Cause::trim && move.to > 0))
+    note_passed(leader, subscription);
+  if (move.cause != Cause::time_to_live && move.cause != Cause::inactivity) return true;
   const bool has_expired =
-      move.cause == events::CursorMove::Cause::time_to_live
+      move.cause == Cause::time_to_live
           ? move.to > subscription.shared_cursor()->acks().mark() && has_outlived(leader, move.to - 1)
-          : move.cause == events::CursorMove::Cause::inactivity && has_been_idle(leader, subscription);
+          : has_been_idle(leader, subscription);
   if (has_expired)
     excuses_.see_moved_subscription(clients::Gap::intervention,
                                     "a policy has let '" + subscription.name() + "' or its messages expire",
                                     place_of(leader), subscription.name());
+  return has_expired;
 }
 
 }  // namespace wt::harness::check

@@ -29,8 +29,9 @@ class SubscriptionWatch {
 
   void see_delivery(const broker::Partition& leader, const pulsar::Subscription& subscription,
                     std::int64_t ordinal);
-  // An expiry becomes an excuse only if its subject is old enough.
-  void see_move(const events::CursorMove& move);
+  // Returns whether it is a move with a cause. An expiry has one, and becomes an excuse, only if its subject
+  // is old enough.
+  bool see_move(const events::CursorMove& move);
   void see_process(const events::ProcessChange& change, TimeNs now_ns);
   // Sets `Delivery::by_owner` unless a former owner may have sent the message. Withdraws
   // `Delivery::confirmed` where another owner has repeated a message whose acknowledgement was never stored,

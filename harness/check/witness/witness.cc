@@ -70,6 +70,15 @@ void Witness::look() {
   }
   if (cluster_.options().bookies > 0 && wiped_bookies(cluster_) >= cluster_.options().ack_quorum)
     excuses_.see_damage(Gap::waived, "a whole ack quorum of bookies has lost its data", {});
+  positions_.look(kSamplesPerLook);
+  cursors_.look(kSamplesPerLook);
+}
+
+void Witness::look_at_all_positions() {
+  note_time();
+  see_losses();
+  positions_.look(kAllSamples);
+  cursors_.look(kAllSamples);
 }
 
 clients::Audit Witness::audit() {
@@ -88,7 +97,7 @@ clients::Audit Witness::audit() {
   }
   for (const auto& [place, appends] : appends_.all()) {
     for (const Append& append : appends) {
-      if (!history_.exchanges.empty())
+      if (!history_.exchanges.empty() || !positions_.share_starts().samples.empty())
         audit.appended_ends[place].emplace_back(append.at, append.header.next_offset());
       // A broker that has not heard of a deletion acknowledges records for the former topic, as in Kafka.
       const auto deletion = deleted_ids_.find(append.topic_id);
@@ -221,8 +230,9 @@ void Witness::on_append(const events::Append& event) {
 }
 
 void Witness::on_append_stored(const events::AppendStored& event) {
-  if (!controller::is_internal_topic(event.leader.identity().topic))
-    appends_.note_stored(event.leader, event.offset, event.entries);
+  if (controller::is_internal_topic(event.leader.identity().topic)) return;
+  appends_.note_stored(event.leader, event.offset, event.entries);
+  cursors_.see_stored(event.leader, event.offset);
 }
 
 // --- removals ---
@@ -268,6 +278,7 @@ void Witness::on_metadata_commit(const events::MetadataCommit& event) {
                                                         see_deleted(*old, event.now.end_offset());
                                                     });
   settings_.see(event.before, event.now, ++history_.last);
+  positions_.see_metadata_commit(event.now.end_offset());
 }
 
 void Witness::see_deleted(const controller::TopicState& topic, controller::MetadataOffset metadata_end) {
@@ -364,9 +375,25 @@ void Witness::on_kafka_request(const events::KafkaRequest& event) {
   const History::Origin origin = origin_of(request.connection.id, request.client_id);
   if (origin == History::Origin::simulated) return;
   const FaultNames names = kafka::names_in(request);
-  excuses_.see_request(request, names, origin == History::Origin::raw_request);
+  const bool is_raw = origin == History::Origin::raw_request;
+  const bool knows_offsets =
+      is_raw && offsets_.note_raw_commit(request, find_simulated(history_, request.client_id).value_or(0));
+  excuses_.see_request(request, names, is_raw, knows_offsets);
   if (request.request.body.get<kafka::AlterShareGroupOffsetsRequest>() == nullptr) return;
-  for (const std::string& group : names.groups) known_.moved_share_groups.try_emplace(group);
+  for (const std::string& group : names.groups) {
+    known_.moved_share_groups.try_emplace(group);
+    if (is_raw) positions_.watch_share_group(group);
+  }
+}
+
+void Witness::on_cursor_move(const events::CursorMove& move) {
+  using Cause = events::CursorMove::Cause;
+  const bool is_permitted = subscriptions_.see_move(move);
+  if (!is_permitted || move.cause == Cause::seek || move.cause == Cause::admin_reset) return;
+  const broker::PartitionIdentity& identity = move.leader.identity();
+  move.cause == Cause::inactivity
+      ? cursors_.permit_deletion({identity.topic, identity.index}, move.subscription.name())
+      : cursors_.permit_skip(move.leader, move.subscription.name(), move.to);
 }
 
 void Witness::on_offset_expiry(const events::OffsetExpiry& event) {
@@ -457,6 +484,7 @@ void Witness::on_intervention(const Intervention& intervention) {
     case What::set_offset:
       return excuses_.see_loaded_offset(place, name);
     case What::move_subscription:
+      if (!name.empty()) cursors_.permit_deletion(place, name);
       return excuses_.see_moved_subscription(
           Gap::intervention, "Pulsar's admin API or a loaded file has moved a subscription of " + topic,
           place, name == pulsar::kCompactionSubscription ? "" : name);

@@ -8,8 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/check/witness/cursor_watch.h"
 #include "harness/check/witness/deposed_watch.h"
 #include "harness/check/witness/offset_watch.h"
+#include "harness/check/witness/position_samples.h"
 #include "harness/check/witness/restart_watch.h"
 #include "harness/check/witness/subscription_watch.h"
 #include "sim/clients/events.h"
@@ -33,6 +35,8 @@ class Witness final : public Observer {
 
   // Samples the state for which there is no event. Call it between commands.
   void look();
+  // One look samples only some of many readers' positions.
+  void look_at_all_positions();
   // Brings the history up to date, and returns all else that the checks need besides the final logs.
   clients::Audit audit();
   // Reports the trims, deletions and unclean elections that no request and no setting explains.
@@ -47,6 +51,8 @@ class Witness final : public Observer {
   const SettingsWatch& settings() const noexcept { return settings_; }
   const RestartWatch& restarts() const noexcept { return restarts_; }
   const DeposedWatch& deposed() const noexcept { return deposed_; }
+  const CursorWatch& cursors() const noexcept { return cursors_; }
+  PositionSamples& positions() noexcept { return positions_; }
   bool is_damaged(const std::string& topic) const { return damaged_.contains(topic); }
 
   void on_kafka_send(const events::KafkaSend& event) override;
@@ -71,7 +77,17 @@ class Witness final : public Observer {
     restarts_.see_restart(event.replica, event.forgotten);
   }
   void on_offset_expiry(const events::OffsetExpiry& event) override;
-  void on_cursor_move(const events::CursorMove& move) override { subscriptions_.see_move(move); }
+  void on_cursor_move(const events::CursorMove& move) override;
+  void on_subscription_start(const events::SubscriptionStart& start) override {
+    cursors_.see_start(start.leader, start.subscription, start.ordinal);
+  }
+  void on_subscription_seek(const events::SubscriptionSeek& seek) override {
+    cursors_.see_seek(seek.leader, seek.subscription, seek.ordinal);
+  }
+  // The settings say whether a quota may evict anything.
+  void on_backlog_eviction(const events::BacklogEviction& eviction) override {
+    cursors_.permit_skip(eviction.leader, eviction.subscription, eviction.leader.ordinals().end);
+  }
   void on_process_change(const events::ProcessChange& change) override {
     subscriptions_.see_process(change, cluster_.kernel().now());
   }
@@ -112,6 +128,8 @@ class Witness final : public Observer {
   SettingsWatch settings_{cluster_, known_, retention_, excuses_};
   DeposedWatch deposed_{cluster_, history_};
   SubscriptionWatch subscriptions_{history_, known_, appends_, settings_, excuses_};
+  CursorWatch cursors_{cluster_, history_, known_, appends_, settings_};
+  PositionSamples positions_{cluster_, history_, known_, settings_, excuses_};
   OffsetWatch offsets_;
   DeletionListener on_deletion_;
   clients::History::Moment looked_at_ = 0;
