@@ -47,6 +47,7 @@ void add_aftermath(Draft& draft, std::uint64_t seed) {
     if (!client.unfinished.empty()) finish_round(draft, client);
   }
   if (draft.plan.steps.size() > earlier_steps) draft.pass(500, 1'500);
+  if (draft.one_in(3)) add_revisit(draft);
   draft.random = main;
 }
 

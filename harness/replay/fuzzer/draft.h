@@ -174,6 +174,9 @@ void add_coincidence(Draft& draft);
 // takeover_table.cc: a command, and then another client or leader that must keep its effect.
 void add_takeover(Draft& draft);
 
+// revisit_table.cc: a reader's position changes, other events follow, and a new client looks at it.
+void add_revisit(Draft& draft);
+
 // timer_table.cc: shortens some of the timers that delete state, and waits for them.
 void let_timers_fire(Draft& draft);
 
