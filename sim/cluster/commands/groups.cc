@@ -1,4 +1,6 @@
 // The commands for Kafka's consumer groups.
+#include <map>
+
 #include "sim/cluster/commands/share_groups.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/descriptions.h"
@@ -8,14 +10,23 @@ namespace wt::cluster::commands {
 namespace {
 
 // Returns the client id of the member to which the partition is assigned.
-std::optional<std::string> partition_owner(const GroupView& group, const GroupView::Offset& committed) {
+// The client id of the first member that holds each partition.
+using PartitionOwners = std::map<std::pair<std::string_view, std::int32_t>, std::string_view>;
+
+PartitionOwners partition_owners(const GroupView& group) {
+  PartitionOwners owners;
   for (const kafka::MemberView& member : group.members) {
-    for (const kafka::MemberView::Partition& owned : member.partitions) {
-      if (owned.partition != committed.partition || owned.topic != committed.topic) continue;
-      return member.client_id.empty() ? std::nullopt : std::optional(member.client_id);
-    }
+    for (const kafka::MemberView::Partition& owned : member.partitions)
+      owners.try_emplace({owned.topic, owned.partition}, member.client_id);
   }
-  return std::nullopt;
+  return owners;
+}
+
+std::optional<std::string> partition_owner(const PartitionOwners& owners,
+                                           const GroupView::Offset& committed) {
+  const auto found = owners.find({committed.topic, committed.partition});
+  if (found == owners.end() || found->second.empty()) return std::nullopt;
+  return std::string(found->second);
 }
 
 Failure no_group(const std::string& id) {
@@ -165,11 +176,12 @@ GroupState group_state(const Cluster& cluster, const GroupView& group) {
     out.members.back().active_tasks = member.active_tasks;
     out.members.back().standby_tasks = member.standby_tasks;
   }
+  const PartitionOwners owners = partition_owners(group);
   std::int64_t total_lag = 0;
   for (const GroupView::Offset& offset : group.offsets) {
     const std::int64_t lag = lag_of(cluster, offset);
     out.offsets.push_back({offset.topic, offset.partition, offset.offset, offset.metadata,
-                           lag >= 0 ? std::optional(lag) : std::nullopt, partition_owner(group, offset)});
+                           lag >= 0 ? std::optional(lag) : std::nullopt, partition_owner(owners, offset)});
     total_lag += std::max<std::int64_t>(lag, 0);
   }
   // The broker cannot know how far a member has read before the member commits.
