@@ -423,6 +423,8 @@ struct ReadRecordsRequest {
   std::optional<bool> uncommitted{};
   // Whether to decode keys and values with their schemas. The default is true.
   std::optional<bool> decode{};
+  // Whether to return only the records of aborted transactions, also beyond the LSO. The default is false.
+  std::optional<bool> only_aborted{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -431,6 +433,7 @@ struct ReadRecordsRequest {
     visit("limit", self.limit);
     visit("uncommitted", self.uncommitted);
     visit("decode", self.decode);
+    visit("only_aborted", self.only_aborted);
   }
 };
 

@@ -279,6 +279,10 @@ export interface ReadRecordsRequest {
   uncommitted?: boolean;
   /** Whether to decode keys and values with their schemas. The default is true. */
   decode?: boolean;
+  /**
+   * Whether to return only the records of aborted transactions, also beyond the LSO. The default is false.
+   */
+  only_aborted?: boolean;
 }
 
 export interface CrashBrokerRequest {

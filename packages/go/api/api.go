@@ -1116,6 +1116,9 @@ type ReadRecordsRequest struct {
 
 	// Whether to decode keys and values with their schemas. The default is true.
 	Decode *bool `json:"decode,omitempty"`
+
+	// Whether to return only the records of aborted transactions, also beyond the LSO. The default is false.
+	OnlyAborted bool `json:"only_aborted,omitempty"`
 }
 
 type CrashBrokerRequest struct {

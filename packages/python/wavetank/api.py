@@ -1732,6 +1732,7 @@ class Api:
         limit: int | None = None,
         uncommitted: bool | None = None,
         decode: bool | None = None,
+        only_aborted: bool | None = None,
     ) -> RecordPage:
         """
         Reads records without a client, as a `read_committed` consumer gets them.
@@ -1743,6 +1744,8 @@ class Api:
         :param uncommitted: Whether to include the records of open and aborted transactions. The default is
         false.
         :param decode: Whether to decode keys and values with their schemas. The default is true.
+        :param only_aborted: Whether to return only the records of aborted transactions, also beyond the LSO.
+        The default is false.
         """
         fields: dict[str, Any] = {
             "topic": topic,
@@ -1751,6 +1754,7 @@ class Api:
             "limit": limit,
             "uncommitted": uncommitted,
             "decode": decode,
+            "only_aborted": only_aborted,
         }
         return cast("RecordPage", self._run("read_records", fields))
 

@@ -22,6 +22,7 @@ struct ReadRecordsRequest {
   std::int32_t limit = kMaxRecordsAtOnce;
   bool uncommitted = false;
   bool decode = true;
+  bool only_aborted = false;
 
   void describe(Table& table) {
     table.name("ReadRecords");
@@ -34,6 +35,8 @@ struct ReadRecordsRequest {
     table.field("uncommitted", uncommitted,
                 "Whether to include the records of open and aborted transactions.");
     table.field("decode", decode, "Whether to decode keys and values with their schemas.");
+    table.field("only_aborted", only_aborted,
+                "Whether to return only the records of aborted transactions, also beyond the LSO.");
   }
 };
 
@@ -176,7 +179,8 @@ void decode_last_record(const formats::RecordView& record, const EntrySchema* of
 
 void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part) {
   if (entry.header.control) return;
-  if (!part.request->uncommitted && part.partition->transactions().is_aborted(entry.header)) return;
+  const bool is_aborted = part.partition->transactions().is_aborted(entry.header);
+  if (part.request->only_aborted ? !is_aborted : is_aborted && !part.request->uncommitted) return;
   const Slice batch = flatten(formats::project_kafka(entry));
   const auto header = formats::parse_batch_header(batch.bytes());
   if (!header.ok()) return;
@@ -197,8 +201,8 @@ void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part
 Task<void> read_part(std::shared_ptr<ReadTasks> tasks, std::size_t at) {
   ReadPart& part = tasks->parts[at];
   broker::LogReadLimits limits;
-  limits.upper_offset =
-      part.request->uncommitted ? part.partition->high_watermark() : part.partition->decided_offset();
+  const bool reads_all = part.request->uncommitted || part.request->only_aborted;
+  limits.upper_offset = reads_all ? part.partition->high_watermark() : part.partition->decided_offset();
   limits.max_bytes = 1U << 20;
   limits.first_may_overflow = true;
   const std::int64_t from = std::max(part.request->from, part.partition->log_start_offset());

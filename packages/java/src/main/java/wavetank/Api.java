@@ -1311,6 +1311,14 @@ public final class Api {
       set("decode", decode);
       return this;
     }
+
+    /**
+     * Whether to return only the records of aborted transactions, also beyond the LSO. The default is false.
+     */
+    public ReadRecordsRequest onlyAborted(boolean onlyAborted) {
+      set("only_aborted", onlyAborted);
+      return this;
+    }
   }
 
   public static final class CrashBrokerRequest extends ApiObject {
