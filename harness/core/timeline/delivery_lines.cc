@@ -1,6 +1,7 @@
 #include "harness/core/timeline/delivery_lines.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <tuple>
@@ -9,7 +10,9 @@
 #include "absl/strings/str_join.h"
 #include "harness/core/simulation/judge_clients.h"
 #include "harness/core/text/text.h"
+#include "sim/broker/isolation.h"
 #include "sim/cluster/deliveries/account.h"
+#include "sim/cluster/deliveries/watch.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness {
@@ -23,9 +26,9 @@ enum class News : std::uint8_t { idle_holder, repeated, skipped, split_key, unac
 struct DeliveryLine {
   std::string reader;
   News news = News::unacknowledged;
-  std::string text;
-  std::size_t place = 0;  // in the order of topics and partitions
-  std::size_t turn = 0;   // among the lines of its reader with that news
+  std::function<std::string()> text;  // Only the few lines that are shown look into the log.
+  std::size_t place = 0;              // in the order of topics and partitions
+  std::size_t turn = 0;               // among the lines of its reader with that news
 };
 
 std::string reader_text(account::ReaderKind kind, const std::string& name) {
@@ -108,14 +111,59 @@ std::optional<News> news_of(const account::Reading& reading, TimeNs now_ns) {
   return std::nullopt;
 }
 
-std::string reading_text(const account::Reading& reading, const Kernel& kernel) {
+// Returns the stretches of aborted records and their markers, or nothing if they are not all in memory.
+std::optional<account::Ranges> aborted_stretches(const broker::Partition& log, account::Range offsets) {
+  constexpr int kMostEntries = 10'000;
+  account::Ranges stretches;
+  std::int64_t at = std::max(offsets.first, log.log_start_offset());
+  if (at >= offsets.end || log.transactions().aborted(at, offsets.end).empty()) return stretches;
+  std::int64_t records_end = at;
+  bool has_aborted = false;
+  for (int entries = 0; at < offsets.end; ++entries) {
+    const std::optional<formats::EntryHeader> header = cluster::cached_header(log, at, false);
+    if (!header || entries == kMostEntries) return std::nullopt;
+    at = header->next_offset();
+    if (!header->control) {
+      has_aborted = broker::is_hidden(log, *header, broker::TransactionKind::kafka);
+      if (!has_aborted) records_end = at;
+    }
+    if (has_aborted) account::append(stretches, {records_end, at});
+  }
+  return stretches;
+}
+
+// A broker sends aborted records to a read_committed consumer too, which drops them. Returns whether the
+// reading is now free of them.
+bool leave_out_aborted(account::Reading& reading, cluster::Cluster& cluster) {
+  const account::Tracks::Map& tracks = cluster.delivery_watch().tracks().all();
+  const auto track = tracks.find(reading.key);
+  const broker::Partition* const log = cluster::leader_log(cluster, reading.key.topic, reading.key.partition);
+  if (track == tracks.end() || track->second.isolation != cluster::Isolation::read_committed ||
+      log == nullptr || reading.delivered.empty())
+    return true;
+  const std::optional<account::Ranges> aborted =
+      aborted_stretches(*log, {reading.delivered.front().first, reading.delivered.back().end});
+  if (!aborted) return false;
+  reading.delivered = account::without(reading.delivered, *aborted);
+  reading.unacknowledged = account::without(reading.unacknowledged, *aborted);
+  std::vector<account::RangeCounts::Run> repeated;
+  for (const auto& [range, times] : reading.repeated) {
+    for (const account::Range part : account::without({range}, *aborted)) repeated.push_back({part, times});
+  }
+  reading.repeated = std::move(repeated);
+  return true;
+}
+
+std::string reading_text(account::Reading reading, cluster::Cluster& cluster) {
+  const Kernel& kernel = cluster.kernel();
+  const bool is_exact = leave_out_aborted(reading, cluster);
   std::vector<std::string> facts;
   const auto add = [&](const char* label, const account::Ranges& ranges) {
     if (!ranges.empty()) facts.push_back(label + positions_text(reading, ranges));
   };
   if (!reading.skipped.empty() && reading.skipped.front().first < reading.start)
     add("began at ", {{reading.start, reading.start + 1}});
-  add("received ", reading.delivered);
+  add(is_exact ? "received " : "received the committed records among ", reading.delivered);
   if (reading.delivered.empty()) facts.emplace_back("received nothing");
   if (!reading.repeated.empty()) facts.push_back(repeats_text(reading));
   add("skipped ", reading.skipped);
@@ -156,7 +204,7 @@ std::vector<std::string> most_telling(std::vector<DeliveryLine> lines) {
   std::vector<std::string> texts;
   texts.reserve(lines.size() + 1);
   for (const DeliveryLine& line : lines)
-    texts.push_back(printable(absl::StrCat(line.reader, ", ", line.text)));
+    texts.push_back(printable(absl::StrCat(line.reader, ", ", line.text())));
   if (left_out > 0)
     texts.push_back(absl::StrCat("… and ", left_out, " more, which the query 'deliveries' lists"));
   return texts;
@@ -173,12 +221,13 @@ std::vector<std::string> delivery_lines(cluster::Cluster& cluster) {
   for (const account::Reading& reading : all.readings) {
     const std::optional<News> news = news_of(reading, cluster.kernel().now());
     if (news && is_users(reading.key.name, reading.key.topic))
-      lines.push_back(
-          {reader_text(reading.key.kind, reading.key.name), *news, reading_text(reading, cluster.kernel())});
+      lines.push_back({reader_text(reading.key.kind, reading.key.name), *news,
+                       [&] { return reading_text(reading, cluster); }});
   }
   for (const account::SplitKey& split : all.split_keys) {
     if (is_users(split.reader, split.topic))
-      lines.push_back({reader_text(split.kind, split.reader), News::split_key, split_text(split)});
+      lines.push_back(
+          {reader_text(split.kind, split.reader), News::split_key, [&] { return split_text(split); }});
   }
   return most_telling(std::move(lines));
 }
