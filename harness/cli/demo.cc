@@ -18,7 +18,8 @@ constexpr const char* kBillingPoll = R"({"do":"poll","client":"billing","topic":
 // Tells the story and keeps count of what was not as promised.
 class Story {
  public:
-  explicit Story(Session& session) : session_(session), client_(session.bootstrap(), "demo") {}
+  Story(Session& session, SessionBackend& backend)
+      : session_(session), backend_(backend), client_(session.bootstrap(), "demo") {}
 
   // False when something was not as promised.
   bool tell();
@@ -47,6 +48,7 @@ class Story {
   bool replay_run();
 
   Session& session_;
+  SessionBackend& backend_;
   DemoClient client_;
   int steps_ = 0;
   int broken_ = 0;
@@ -114,7 +116,7 @@ bool Story::take_over_through_a_crash() {
                 R"({"do":"commit_transaction","client":"successor"})"}))
     return false;
   // The commit's marker follows its response.
-  if (!session_.advance(kSecond_ns).ok()) return promise(false, "the clock has advanced");
+  if (!backend_.advance_listed(kSecond_ns, false).ok()) return promise(false, "the clock has advanced");
   const cluster::PartitionView view = partition();
   promise(view.leader != before.leader && view.leader_epoch > before.leader_epoch,
           "broker " + std::to_string(before.leader) + " is dead, and broker " + std::to_string(view.leader) +
@@ -124,7 +126,7 @@ bool Story::take_over_through_a_crash() {
 
 bool Story::wake_the_zombie() {
   step("Ten virtual minutes later, the zombie wakes up and commits.");
-  if (!session_.advance(10 * kMinute_ns).ok()) return promise(false, "the clock has advanced");
+  if (!backend_.advance_listed(10 * kMinute_ns, false).ok()) return promise(false, "the clock has advanced");
   const std::string error = error_of({R"({"do":"commit_transaction","client":"zombie"})"});
   return promise(error == "PRODUCER_FENCED", "the coordinator responds with " + error);
 }
@@ -196,7 +198,7 @@ int demo(const DemoArguments& arguments) {
     return 1;
   }
   std::printf("Three brokers now serve Kafka and Pulsar in this process, on a virtual clock.\n");
-  bool fine = Story(session).tell();
+  bool fine = Story(session, backend).tell();
   if (!arguments.once) {
     std::printf("\nThe cluster goes on until Ctrl-C. Look at it in a browser: %s\n",
                 (*control)->url().c_str());

@@ -1,4 +1,4 @@
-// The leader and the offsets of every partition over time, sampled while a recording is replayed.
+// The leader and the offsets of every partition over time, taken at the events that change them.
 #pragma once
 
 #include <array>
@@ -11,38 +11,44 @@
 
 namespace wt::harness {
 
-class PartitionSamples {
+class PartitionSamples final : public Observer {
  public:
   using Partition = std::pair<std::string, std::int32_t>;
+  // The leader, its epoch, the log start, LEO, HW and LSO. The offsets are -1 unless the leader runs and has
+  // opened its log, and all six are -1 once the topic is deleted.
+  using Values = std::array<std::int64_t, 6>;
   struct Point {
     TimeNs time_ns = 0;
-    std::array<std::int64_t, 6> values{};  // leader, leader epoch, log start, LEO, HW, LSO
+    Values values{};
   };
+  struct Series {
+    std::vector<Point> points;
+    std::size_t thinned_size = 0;
+  };
+  // A screen shows no more. Beyond that, the offsets that have lasted least are left out.
+  static constexpr std::size_t kMostPoints = 6000;
 
-  // `entries` is the length of the recording. A long one is sampled less often.
-  PartitionSamples(cluster::Cluster& cluster, std::uint64_t entries);
+  // It leaves out the internal topics.
+  explicit PartitionSamples(cluster::Cluster& cluster);
 
-  // Called between the steps of the replay. `leaders_changed` asks for a sample out of turn.
-  void on_turn(bool leaders_changed);
-  // Samples every partition of the clients' topics now.
-  void sample_all();
+  const std::map<Partition, Series>& series() const noexcept { return series_; }
 
-  const std::map<Partition, std::vector<Point>>& series() const noexcept { return series_; }
-  // How often a partition was looked at, which is what sampling costs.
-  std::uint64_t looks() const noexcept { return looks_; }
+  void on_metadata_applied(const events::MetadataApplied& /*batch*/) override { follow_metadata(); }
+  void on_quorum_change(const events::QuorumChange& change) override;
+  void on_process_change(const events::ProcessChange& change) override;
+  void on_log_change(const events::LogChange& change) override;
+  void on_fault_hit(const events::FaultHit& hit) override;
 
  private:
-  void sample(const Partition& partition);
+  void follow_metadata();
+  void compare(const controller::TopicState* before, const controller::TopicState* now);
+  void sample(std::string_view topic, std::int32_t number);
+  void add(const Partition& partition, const Values& values);
 
   cluster::Cluster& cluster_;
-  std::uint64_t every_turns_;
-  std::uint64_t turns_ = 0;
-  std::uint64_t looks_ = 0;
-  // The turns from which the next sample of all partitions, and of the active ones, is affordable.
-  std::uint64_t all_from_turn_ = 0;
-  std::uint64_t active_from_turn_ = 0;
-  std::map<Partition, std::vector<Point>> series_;
-  std::vector<Partition> active_;  // those that have changed since their first sample
+  controller::ImagePtr image_;  // It changes when the timeline's does, so both name the same leaders.
+  std::map<Partition, Series> series_;
+  Observation observation_;
 };
 
 }  // namespace wt::harness

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <memory>
 #include <span>
 #include <utility>
 
@@ -80,7 +81,8 @@ class Texts {
 void append_samples(Text& out, const PartitionSamples& samples, TimeNs start_ns) {
   out.raw("[");
   bool first = true;
-  for (const auto& [name, points] : samples.series()) {
+  for (const auto& [name, series] : samples.series()) {
+    const std::vector<PartitionSamples::Point>& points = series.points;
     out.raw(first ? "" : ",").raw("{\"name\":").text(name.first + "-" + std::to_string(name.second));
     out.raw(",\"points\":[");
     for (std::size_t i = 0; i < points.size(); ++i) {
@@ -97,13 +99,12 @@ void append_samples(Text& out, const PartitionSamples& samples, TimeNs start_ns)
 // What the entries of a recording say by themselves.
 struct Outline {
   JournalHead head;
-  std::uint64_t entries = 0;
   TimeNs end_ns = 0;
 };
 
 Outline outline_of(JournalReader journal) {
-  Outline out{journal.head(), 0, journal.head().epoch_ns};
-  for (Entry entry; journal.next(entry); ++out.entries) out.end_ns = entry.time_ns;
+  Outline out{journal.head(), journal.head().epoch_ns};
+  for (Entry entry; journal.next(entry);) out.end_ns = entry.time_ns;
   return out;
 }
 
@@ -112,14 +113,15 @@ class ObservedRun final : public OutputReceiver {
  public:
   ObservedRun(SimulatedCluster& simulated, const JournalReader& journal, const ReportOptions& options)
       : outline_(outline_of(journal)),
-        is_page_(options.form == Form::page),
-        timeline_(simulated, {.most_events = options.most_events, .requests = true, .in_full = is_page_}),
-        samples_(simulated.cluster(), outline_.entries) {
+        timeline_(
+            simulated,
+            {.most_events = options.most_events, .requests = true, .in_full = options.form == Form::page}) {
+    if (options.form == Form::page) samples_ = std::make_unique<PartitionSamples>(simulated.cluster());
     ReplayOptions replay_options;
     replay_options.outputs = this;
     replay_options.on_input = [this](const Entry& input) { on_input(input); };
     result_ = replay_on(simulated, journal, replay_options);
-    if (is_page_) samples_.sample_all();
+    end_advance();
     timeline_.give_up_lost();
     troubles_ = timeline_.diagnose(diagnosis::kAtTheEnd);
     if (!troubles_.empty() && options.usual_run)
@@ -138,7 +140,7 @@ class ObservedRun final : public OutputReceiver {
 
   const Outline& outline() const noexcept { return outline_; }
   const EventList& events() const noexcept { return timeline_.events(); }
-  const PartitionSamples& samples() const noexcept { return samples_; }
+  const PartitionSamples& samples() const noexcept { return *samples_; }
   const ReplayResult& result() const noexcept { return result_; }
   std::int64_t lost_acknowledged() const noexcept { return lost_acknowledged_; }
   const std::vector<diagnosis::Trouble>& troubles() const noexcept { return troubles_; }
@@ -153,26 +155,25 @@ class ObservedRun final : public OutputReceiver {
   void on_input(const Entry& input) {
     AdvancePayload advance;
     if (input.kind == EntryKind::advance && decode(input.payload.bytes(), advance))
-      timeline_.add_advance(advance.by_ns);
+      advance_ = timeline_.add_advance(advance.by_ns);
+    if (input.kind == EntryKind::jump_ended) end_advance();
     // A run without sockets has no outputs.
     if (input.kind == EntryKind::execute || input.kind == EntryKind::advance) take_turn();
   }
   void take_turn() {
     if (++turns_ % 64 == 0) timeline_.give_up_lost();
-    const std::uint64_t changes = timeline_.leader_changes();
-    if (is_page_) samples_.on_turn(std::exchange(leader_changes_, changes) != changes);
   }
+  void end_advance() { timeline_.end_advance(std::exchange(advance_, {})); }
 
   Outline outline_;
-  bool is_page_;
   Timeline timeline_;
-  PartitionSamples samples_;
+  Timeline::Advance advance_;                  // the latest one
+  std::unique_ptr<PartitionSamples> samples_;  // Only a page has them.
   ReplayResult result_;
   std::vector<diagnosis::Trouble> troubles_;
   std::vector<std::string> deliveries_;
   std::int64_t lost_acknowledged_ = 0;
   std::uint64_t turns_ = 0;
-  std::uint64_t leader_changes_ = 0;
 };
 
 std::vector<const TimelineEvent*> in_order(const EventList& list, TimeNs (*time_of)(const TimelineEvent&)) {

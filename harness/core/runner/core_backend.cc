@@ -95,9 +95,18 @@ void CoreBackend::query(std::string request, Callback<std::string> done) {
 }
 
 void CoreBackend::advance(DurationNs by_ns, bool silence_counts, Callback<std::string> done) {
-  timeline_.add_advance(by_ns);
-  core_.advance(by_ns, silence_counts, [&core = core_, done = std::move(done)](const Status& moved) {
+  advance_listed(by_ns, silence_counts, [&core = core_, done = std::move(done)](const Status& moved) {
     done(clock_response(core, moved));
+  });
+}
+
+void CoreBackend::advance_listed(DurationNs by_ns, bool silence_counts, Callback<Status> done) {
+  const bool is_valid = by_ns >= 0 && by_ns <= kLongestJump_ns;
+  const Timeline::Advance advance = is_valid ? timeline_.add_advance(by_ns) : Timeline::Advance();
+  const std::weak_ptr<Timeline*> timeline = living_timeline_;
+  core_.advance(by_ns, silence_counts, [timeline, advance, done = std::move(done)](const Status& moved) {
+    if (const std::shared_ptr<Timeline*> living = timeline.lock()) (*living)->end_advance(advance);
+    done(moved);
   });
 }
 

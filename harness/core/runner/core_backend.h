@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "harness/core/control/api.h"
@@ -30,6 +31,9 @@ class CoreBackend final : public ControlBackend {
   std::string flush_recording() override;
   std::string check_options(const std::vector<std::string>& arguments) override;
 
+  // Is like SessionCore::advance(), and lists the advance in the timeline.
+  void advance_listed(DurationNs by_ns, bool silence_counts, Callback<Status> done);
+
   Timeline& timeline() noexcept { return timeline_; }
   // Returns the lines of the timeline that no earlier call has returned. It stops at a recent request that
   // has no response yet and at skipped time that may still grow, unless this is the last call.
@@ -40,6 +44,8 @@ class CoreBackend final : public ControlBackend {
 
   SessionCore& core_;
   Timeline timeline_;
+  // An advance that ends after the backend finds this expired.
+  std::shared_ptr<Timeline*> living_timeline_ = std::make_shared<Timeline*>(&timeline_);
   std::uint64_t last_returned_ = 0;  // The id of the last event that new_lines() has passed.
 };
 

@@ -217,7 +217,6 @@ void ClusterEvents::compare_metadata() {
   // Only the first few are named, and those should be the user's partitions.
   std::ranges::move(changes.internal_leaders, std::back_inserter(changes.leaders));
   if (changes.leaders.empty()) return;
-  ++leader_changes_;
   events_.add(Kind::leader, "controller", joined_sentences(changes.leaders));
 }
 

@@ -25,7 +25,6 @@ class ClusterEvents final : public Observer {
 
   // The rule's events show this name instead of its number.
   void name_rule(RuleId rule, std::string_view name);
-  std::uint64_t leader_changes() const noexcept { return leader_changes_; }
   // From now on another writer lists the requests that rules strike.
   void leave_out_requests() noexcept { names_requests_ = false; }
   // Returns the links that are blocked or clogged, as the live view lists them.
@@ -57,7 +56,6 @@ class ClusterEvents final : public Observer {
   bool faults_only_;
   bool names_requests_;
   controller::ImagePtr image_;
-  std::uint64_t leader_changes_ = 0;
   std::int64_t last_loss_ = -1;  // This is the number of the loss that `last_loss_event_` reports.
   std::uint64_t last_loss_event_ = 0;
   std::map<RuleId, std::string> rule_names_;

@@ -8,6 +8,7 @@
 #include "harness/core/text/text.h"
 #include "sim/cluster/transactions.h"
 #include "sim/kafka/server/context.h"
+#include "sim/kafka/transactions/transaction.h"
 
 namespace wt::harness::timeline {
 namespace {
@@ -83,7 +84,9 @@ void CoordinatorEvents::on_transaction_change(const events::TransactionChange& c
   const auto view = cluster::find_transaction(cluster_, id);
   if (!view || std::exchange(diagnosis::remembered(transaction_states_, id), view->state) == view->state)
     return;
-  events_.add(Kind::transaction, "transaction " + id, view->state);
+  events_.add(Kind::transaction, "transaction " + id, view->state).rare =
+      view->state == kafka::state_name(kafka::TransactionState::prepare_abort) ||
+      view->state == kafka::state_name(kafka::TransactionState::complete_abort);
 }
 
 void CoordinatorEvents::on_producer_fence(const events::ProducerFence& fence) {

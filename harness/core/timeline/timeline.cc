@@ -1,5 +1,6 @@
 #include "harness/core/timeline/timeline.h"
 
+#include <algorithm>
 #include <deque>
 #include <utility>
 
@@ -23,6 +24,16 @@ namespace wt::harness {
 
 using cluster::commands::has_trait;
 using cluster::commands::Trait;
+
+namespace {
+
+std::string skipped_text(DurationNs duration_ns) {
+  const std::int64_t ms = duration_ns / kMillisecond_ns;
+  if (ms % 1000 == 0) return absl::StrCat(ms / 1000, " s");
+  return ms < 10'000 ? absl::StrCat(ms, " ms") : seconds_text(duration_ns) + " s";
+}
+
+}  // namespace
 
 struct Timeline::Writers {
   Writers(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
@@ -97,10 +108,6 @@ void Timeline::name_rule(RuleId rule, std::string_view name) {
   writers_->servers.name_rule(rule, name);
 }
 
-std::uint64_t Timeline::leader_changes() const noexcept {
-  return writers_->servers.leader_changes();
-}
-
 cluster::json::array Timeline::cut_links() const {
   return writers_->servers.cut_links();
 }
@@ -117,11 +124,26 @@ void Timeline::set_outcome(std::uint64_t event, std::string_view outcome, bool f
   listed->failed = failed;
 }
 
-void Timeline::add_advance(DurationNs by_ns) {
-  if (is_healing_) return;
-  const std::int64_t ms = by_ns / kMillisecond_ns;
-  events_.add(TimelineEvent::Kind::time, "clock",
-              "skips " + (ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms"));
+Timeline::Advance Timeline::add_advance(DurationNs by_ns) {
+  if (is_healing_) return {};
+  TimelineEvent& event = events_.add(TimelineEvent::Kind::time, "clock", "skips " + skipped_text(by_ns));
+  event.rare = by_ns >= kMinute_ns;
+  return {event.id, event.time_ns, by_ns};
+}
+
+void Timeline::end_advance(const Advance& advance) {
+  if (advance.event == 0) return;
+  const TimeNs now_ns = cluster_.kernel().now();
+  const TimeNs began_ns = std::max(advance.asked_ns, std::exchange(advance_end_ns_, now_ns));
+  if (now_ns - began_ns >= advance.by_ns) return;
+  const std::string passed = skipped_text(now_ns - began_ns);
+  if (TimelineEvent* const event = events_.change(advance.event)) {
+    event->what = "skips " + passed;
+    event->rare = true;
+  }
+  // The first event may have been printed or dropped by now.
+  const std::string what = "is stopped after " + passed + " of " + skipped_text(advance.by_ns);
+  events_.add(TimelineEvent::Kind::time, "clock", what).rare = true;
 }
 
 void Timeline::add_skipped_time(std::int64_t skipped_ms) {

@@ -51,8 +51,15 @@ class Timeline {
   // Lists a command or query and returns the event's id, with which its outcome can be added later.
   std::uint64_t add_command(const cluster::json::object& call);
   void set_outcome(std::uint64_t event, std::string_view outcome, bool failed);
-  // A clock advance begins now. The timeline cannot see that by itself.
-  void add_advance(DurationNs by_ns);
+  struct Advance {
+    std::uint64_t event = 0;
+    TimeNs asked_ns = 0;
+    DurationNs by_ns = 0;
+  };
+  // The timeline cannot see by itself that somebody asks for a clock advance, or that it has ended. If it
+  // ends early, its event shows the time that has passed.
+  Advance add_advance(DurationNs by_ns);
+  void end_advance(const Advance& advance);
   // Whether this event tells of skipped idle time, and will grow if more is skipped before anything happens.
   bool is_growing(const TimelineEvent& event) const noexcept {
     return event.id == skip_event_ && event.id == events_.last_notable();
@@ -62,8 +69,6 @@ class Timeline {
 
   EventList& events() noexcept { return events_; }
   const EventList& events() const noexcept { return events_; }
-  // Whoever draws leaders looks at them again when this has grown.
-  std::uint64_t leader_changes() const noexcept;
   // Returns the links that are blocked or clogged, as the live view lists them.
   cluster::json::array cut_links() const;
 
@@ -110,6 +115,7 @@ class Timeline {
   cluster::json::object command_;
   std::uint64_t command_event_ = 0;
   std::map<std::uint64_t, std::uint64_t> pending_events_;  // of the commands that take time, by operation
+  TimeNs advance_end_ns_ = 0;  // An advance begins only when the one before it has ended.
   // The latest event for skipped idle time, and the sum that it shows.
   std::uint64_t skip_event_ = 0;
   DurationNs skipped_ns_ = 0;

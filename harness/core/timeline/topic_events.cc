@@ -75,7 +75,9 @@ void TopicEvents::on_pulsar_transaction_change(const events::PulsarTransactionCh
   std::string_view what = pulsar::name_of(change.status);
   if (change.kind == Change::timed_out) what = "times out";
   if (change.kind == Change::stray) what = "is unknown to its coordinator, so a topic aborts its part";
-  events_.add(TimelineEvent::Kind::transaction, "transaction " + change.id.text(), what);
+  events_.add(TimelineEvent::Kind::transaction, "transaction " + change.id.text(), what).rare =
+      change.kind != Change::new_status || change.status == pulsar::TxnStatus::aborting ||
+      change.status == pulsar::TxnStatus::aborted;
 }
 
 }  // namespace wt::harness::timeline

@@ -384,10 +384,10 @@ void Cluster::advance(Duration by, Silence silence) {
   const auto impl = impl_;
   impl->check_callable(true);
   if (detail::RunHooks* const run = impl->run; run != nullptr && run->pass_time(by)) return;
-  if (impl->display() != nullptr) impl->display()->announce_advance(by.count());
-  if (wt::Status moved = impl->session().advance(by.count(), silence == Silence::counts); !moved.ok()) {
-    detail::ClusterImpl::raise(moved);
-  }
+  const bool counts = silence == Silence::counts;
+  const wt::Status moved = impl->display() != nullptr ? impl->display()->advance(by.count(), counts)
+                                                      : impl->session().advance(by.count(), counts);
+  if (!moved.ok()) detail::ClusterImpl::raise(moved);
 }
 
 bool Cluster::end_advance() {

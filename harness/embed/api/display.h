@@ -26,7 +26,9 @@ class Display {
 
   std::string timeline() { return backend_.story(); }
   wt::StatusOr<std::vector<wt::harness::diagnosis::Trouble>> troubles() { return backend_.troubles(); }
-  void announce_advance(wt::DurationNs by_ns) { backend_.announce_advance(by_ns); }
+  wt::Status advance(wt::DurationNs by_ns, bool silence_counts) {
+    return backend_.advance_listed(by_ns, silence_counts);
+  }
   // Opens the port at the first call, and throws Error if it cannot.
   std::string page_url();
   // Takes the cluster out of failure_timelines(), before its session stops.

@@ -107,8 +107,9 @@ void SessionBackend::follow_requests() {
   (void)session_.driver().call([this] { core_->timeline().follow_requests(); });
 }
 
-void SessionBackend::announce_advance(DurationNs by_ns) {
-  session_.driver().post([this, by_ns] { core_->timeline().add_advance(by_ns); });
+Status SessionBackend::advance_listed(DurationNs by_ns, bool silence_counts) {
+  return session_.driver().complete<Status>(
+      [&](auto done) { core_->advance_listed(by_ns, silence_counts, std::move(done)); });
 }
 
 HttpResponse serve(const HttpRequest& request, ControlBackend& backend) {

@@ -32,8 +32,8 @@ class SessionBackend final : public ControlBackend {
   StatusOr<std::vector<diagnosis::Trouble>> troubles();
   // The timeline lists the requests of clients from now on.
   void follow_requests();
-  // The timeline cannot see by itself that a clock advance begins.
-  void announce_advance(DurationNs by_ns);
+  // Is like Session::advance(), and lists the advance in the timeline.
+  Status advance_listed(DurationNs by_ns, bool silence_counts);
 
  private:
   std::string call(const std::function<std::string()>& work);

@@ -1,5 +1,7 @@
 // Reports of recordings are whole, say what they leave out, and cost no more than the run is long.
 
+#include <algorithm>
+
 #include "harness/core/report/partition_samples.h"
 #include "harness/core/report/run_report.h"
 #include "harness/core/simulation/replay_session.h"
@@ -62,23 +64,37 @@ TEST_CASE("a timeline that lacks its beginning says so") {
   CHECK_THAT(cut.notices.back(), Contains("the first " + std::to_string(all - 10) + " events are left out"));
 }
 
-TEST_CASE("idle partitions are not looked at in every turn, and an active one is") {
-  constexpr std::uint64_t kTurns = 200;
+TEST_CASE("a long row keeps its changes of leaders and the offsets that have lasted") {
   SimulatedCluster simulated({});
   simulated.start_without_listeners();
-  const auto run = [&simulated](std::string_view command) {
-    simulated.kernel().run_until(simulated.kernel().now() + kMillisecond_ns);
+  Kernel& kernel = simulated.kernel();
+  const PartitionSamples samples(simulated.cluster());
+  const auto run = [&](std::string_view command) {
+    kernel.run_until(kernel.now() + kMillisecond_ns);
     REQUIRE_THAT(simulated.execute(command), !Contains("error"));
   };
-  run(R"({"do":"create_topic","name":"wide","partitions":640})");
-  PartitionSamples samples(simulated.cluster(), kTurns);
-  for (std::uint64_t turn = 0; turn < kTurns; ++turn) {
-    run(R"({"do":"write_records","topic":"wide","records":[{"value":"a","partition":7}]})");
-    samples.on_turn(false);
-  }
-  CHECK(samples.looks() <= 2 * 64 * kTurns);
-  CHECK(samples.series().size() == 640);
-  CHECK(samples.series().at({"wide", 7}).size() >= kTurns - 10);
+  const auto write = [&run](std::size_t count) {
+    while (count-- > 0) run(R"({"do":"write_records","topic":"orders","records":[{"value":"a"}]})");
+  };
+  run(R"({"do":"create_topic","name":"orders","partitions":1,"replicas":[1,2]})");
+  write(10);
+  const TimeNs pause_ns = kernel.now();
+  kernel.run_until(pause_ns + kSecond_ns);
+  write(10);
+  run(R"({"do":"move_leader","topic":"orders","to":2})");
+  const TimeNs move_ns = kernel.now();
+  write(PartitionSamples::kMostPoints);
+
+  using Point = PartitionSamples::Point;
+  const std::vector<Point>& points = samples.series().at({"orders", 0}).points;
+  const auto values_from = [&points](TimeNs time_ns) {
+    const auto found = std::ranges::find(points, time_ns, &Point::time_ns);
+    return found == points.end() ? PartitionSamples::Values() : found->values;
+  };
+  CHECK(points.size() < PartitionSamples::kMostPoints);
+  CHECK(values_from(pause_ns) == PartitionSamples::Values{1, 0, 0, 10, 10, 10});
+  CHECK(values_from(move_ns) == PartitionSamples::Values{2, 1, 0, 20, 20, 20});
+  CHECK(values_from(kernel.now()) == PartitionSamples::Values{2, 1, 0, 6020, 6020, 6020});
 }
 
 }  // namespace wt::harness
