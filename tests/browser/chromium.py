@@ -1,6 +1,7 @@
 """A headless Chromium, driven over a pipe: no driver program, no port, no package."""
 import base64
 import json
+import math
 import os
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ import tempfile
 import time
 
 PROGRAMS = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
+DOUBLE_CLICK_SECONDS = 0.55
 
 
 def find():
@@ -35,6 +37,7 @@ class Page:
         self._from = os.fdopen(read, "rb")
         self._buffer = b""
         self._last = 0
+        self._last_click = (0, (0, 0))
         self._session = None
         self.complaints = []  # what the page wrote to its console as an error, or threw
         target = next(one for one in self._call("Target.getTargets")["targetInfos"] if one["type"] == "page")
@@ -141,8 +144,19 @@ class Page:
         self.click_at(x, y)
 
     def click_at(self, x, y):
+        """Waits, if need be, so that this is not the second half of a double click."""
+        ended, place = self._last_click
+        if math.dist(place, (x, y)) < 10:
+            time.sleep(max(0, ended + DOUBLE_CLICK_SECONDS - time.monotonic()))
+        self._last_click = (None, (x, y))
+        self.click_again(count=1)
+
+    def click_again(self, count=2):
+        """Clicks at once where the last click was. `count` is what the system has counted."""
+        x, y = self._last_click[1]
         for kind in ("mousePressed", "mouseReleased"):
-            self._call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+            self._call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=count)
+        self._last_click = (time.monotonic(), (x, y))
 
     def press(self, *keys):
         """Such as "Tab", "Enter", "ArrowDown" or "a"."""
@@ -159,6 +173,11 @@ class Page:
         name = json.dumps(selector)
         self.run(f"(() => {{ const field = document.querySelector({name}); field.value = {json.dumps(value)};"
                  "for (const kind of ['input', 'change']) field.dispatchEvent(new Event(kind, {bubbles: true})); })()")
+
+    def cpu_seconds(self):
+        """Of the page's main thread."""
+        self._call("Performance.enable")
+        return next(one["value"] for one in self._call("Performance.getMetrics")["metrics"] if one["name"] == "ThreadTime")
 
     def picture(self, path):
         shot = self._call("Page.captureScreenshot", format="png")

@@ -30,6 +30,7 @@ def play(tank, of_tank, page):
     scenes.share_work(tank, "tasks")
     scenes.cut_link(page, "broker-1", "controller-3002", "block", "out")
     page.click(".node[data-key=broker-2]")
+    page.click(".wordmark")  # No button stays under the pointer.
     scenes.shows(page, "#state", "5 acknowledged records lost")
 
 

@@ -75,15 +75,18 @@ def shows(page, selector, *parts):
 
 
 def lines(page):
-    return page.run("[...document.querySelectorAll('#lines li')].map(line => line.textContent)")
+    """Returns the lines of the clicks, without the waits and assertions between them."""
+    return page.run("[...document.querySelectorAll('#lines .of-call')].map(line => line.textContent)")
 
 
 def act(page, selector, text="", count=1):
     """Clicks a button, waits until the cluster has accepted its commands, and returns the last line for a test."""
     wanted = len(lines(page)) + count
+    page.run("complain('')")
     page.click(selector, text)
-    page.eventually(f"document.querySelectorAll('#lines li:not([aria-busy])').length === {wanted} || !trouble.hidden")
-    assert len(lines(page)) == wanted, f"{text}: {page.text('#trouble')}"
+    ended = "document.querySelectorAll('#lines .of-call:not([aria-busy])').length"
+    page.eventually(f"{ended} === {wanted} || !trouble.hidden")
+    assert page.run("trouble.hidden"), f"{text}: {page.text('#trouble')}"
     return lines(page)[-1]
 
 
@@ -99,7 +102,7 @@ def cut_link(page, node, peer, verb, direction="both"):
     return act(page, f"#{verb}", count=2 if direction == "both" else 1)
 
 
-def add_rule(page, point, action, **fields):
+def fill_rule(page, point, action, **fields):
     page.run("ruleInputs.forEach(input => { input.value = ''; input.checked = false; })")
     page.fill("#point", point)
     page.fill("#action", action)
@@ -108,4 +111,8 @@ def add_rule(page, point, action, **fields):
             page.click(f"#rule-{name}")
         else:
             page.fill(f"#rule-{name}", str(value))
+
+
+def add_rule(page, point, action, **fields):
+    fill_rule(page, point, action, **fields)
     return act(page, "#rule button", "Add")

@@ -63,7 +63,7 @@ def check_rules(tank, page):
     page.fill("#rule-api", "Prodcue")
     page.click("#rule button", "Add")
     shows(page, "#trouble", "Prodcue")
-    page.eventually(f"document.querySelectorAll('#lines li').length === {len(before)}")
+    page.eventually(f"document.querySelectorAll('#lines .of-call').length === {len(before)}")
     page.run("complain('')")
     tank.api.remove_rules()
 

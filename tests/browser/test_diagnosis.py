@@ -152,10 +152,10 @@ def check_deliveries(page):
 def check_latest_records(page):
     page.click("#depth .row", "orders-0")
     page.click("#read")
-    scenes.shows(page, "#records", "kept", "from offset 32 on", "pending")
+    scenes.shows(page, "#records", "Before offset 11, only the latest", "kept", "from offset 32 on", "pending")
     states = page.run("[...document.querySelectorAll('#records .record')].map(one => "
                       "`${one.firstChild.innerText} ${one.querySelector(':scope > .pill')?.innerText ?? ''}`)")
-    assert states == ["0 ", *(f"{offset} aborted" for offset in range(21, 31)), "32 open"], states
+    assert states == ["0 ", *(f"{offset} aborted" for offset in range(11, 31)), "32 open"], states
     scenes.shows(page, "#chosen", "entry format pulsar")
 
 

@@ -4,21 +4,21 @@ import shlex
 import time
 
 import clients
+import pasting
+import scenes
 from chromium import Page
 
 tank = page = None
 
 
 def shown_lines():
-    return page.run("[...document.querySelectorAll('#lines li')].map(line => line.textContent)")
+    return scenes.lines(page)
 
 
 def click(selector, text, expected):
     """Clicks a button, waits for the cluster's answer, and looks at the line that the click leaves."""
-    count = len(shown_lines())
-    page.click(selector, text)
-    page.eventually(f"document.querySelectorAll('#lines li:not([aria-busy])').length > {count}")
-    assert shown_lines()[-1] == expected, shown_lines()[-1]
+    line = scenes.act(page, selector, text)
+    assert line == expected, line
 
 
 def status(broker):
@@ -95,8 +95,9 @@ def check_partitions():
 
 
 def check_faults(clients_of_tank):
+    page.fill("#point", "kafka.produce.appended")
     page.fill("#rule-topic", "orders")
-    click("#rule button", "Add", 'wavetank.on("kafka.produce.appended").topic("orders").once().crash_leader()')
+    click("#rule button", "Add", 'rule1 = wavetank.on("kafka.produce.appended").topic("orders").once().crash_leader()')
     clients_of_tank.produce("checkout", "orders", "a")
     page.eventually("document.querySelector('#rules').innerText.includes('hit once')")
     page.eventually("document.querySelector('#events').innerText.includes('kafka.produce.appended: crash_leader')")
@@ -104,7 +105,7 @@ def check_faults(clients_of_tank):
     page.fill("#action", "hold")
     page.fill("#rule-topic", "payments")
     page.click("#rule-once")
-    click("#rule button", "Add", 'wavetank.on("kafka.request.received").topic("payments").hold()')
+    click("#rule button", "Add", 'rule2 = wavetank.on("kafka.request.received").topic("payments").hold()')
     held = clients_of_tank.begin_to_produce("billing", "payments", "b")
     page.click("#rules button", "Release")
     page.click("#rules li:last-child button", "Remove")
@@ -171,15 +172,12 @@ def check_time_and_story():
     before_ms = now_ms()
     click(".skip button", "15 min", "wavetank.advance(900)")
     soon(lambda: now_ms() - before_ms >= 900_000)
-    page.eventually("parseInt(document.querySelector('#now').innerText) >= 15")
+    page.eventually("parseInt(document.querySelector('#now').innerText) >= 900")
     page.fill("#search", "skips 900 s")
     page.eventually("document.querySelectorAll('#events li').length === 1")
     page.fill("#search", "")
-    page.run("navigator.clipboard.writeText = async text => { window.copied = text; }")
-    lines = shown_lines()
-    page.click("#copy")
-    page.eventually("window.copied")
-    assert page.run("window.copied").split("\n") == lines
+    shown = page.run("[...document.querySelectorAll('#listing :is(pre, li)')].map(part => part.textContent)")
+    assert pasting.copy(page).split() == " ".join(shown).split()
     page.click("#clear")
     assert shown_lines() == []
     before = page.run("document.documentElement.dataset.theme")

@@ -3,33 +3,17 @@
 The browser clicks through two clusters. The lines of each language are pasted into one program, which runs them against
 two new clusters. Their timelines must list the same commands as those of the browser's clusters.
 """
-import contextlib
-import json
-import os
-import pathlib
 import re
-import shutil
-import subprocess
-import sys
-import tempfile
-import textwrap
 
 import clients
+import pasting
 import scenes
 from chromium import Page
 from scenes import act, act_on_node
 
-SOURCE = pathlib.Path(clients.SOURCE).resolve()
 AWKWARD = 'o\'brien "$HOME" \\u0041 東京'
-SMALL_TOPICS = {"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1"}
-OPTIONS = {
-    "shared": {"arguments": ["--bookies", "3"]},
-    "replicated": {"log_kind": "replicated", "controllers": 3},
-}
-CPP_OPTIONS = {
-    "shared": "options.bookies = 3;",
-    "replicated": "options.log_kind = wavetank::LogKind::replicated; options.controllers = 3;",
-}
+# The page's timeline has no command for it. test_actions.py and test_sequences.py run these lines.
+IDLE_TIME = r"\n.* This time passed without a click\.\n.*"
 
 
 def member(name, **more):
@@ -52,6 +36,8 @@ SETUP = {
         {"do": "create_topic", "name": "orders", "partitions": 1, "replicas": [1, 2]},
     ],
 }
+CLUSTERS = {"shared": pasting.Cluster(SETUP["shared"], bookies=3),
+            "replicated": pasting.Cluster(SETUP["replicated"], log_kind="replicated", controllers=3)}
 
 
 def add_rule(page, point, action, **fields):
@@ -82,17 +68,17 @@ def click_rules(page):
         add_rule(page, points[action], action, topic="unused", **arguments.get(action, {}))
 
 
-def click_shared(tank, page):
+def click_shared(page):
     for name in ("twin", "single"):
         act(page, expire_button(page, name), "Expire")
     act(page, "#transactions button", "Abort")
     click_rules(page)
-    add_rule(page, "kafka.request.received", "hold", client_id="late")
-    tank.api.add_client(name="late", kafka_admin={})
-    with contextlib.suppress(clients.WavetankError):
-        tank.api.request(client="late", api="ListGroups", version=4, wait_ms=200)
-    act(page, "#rules button", "Release")
     page.click("#depth .row", "orders-0")
+    add_rule(page, "append.admitted", "hold", topic="orders", once=True)
+    page.click("#chosen button", "Write a record")
+    scenes.shows(page, "#rules", "Release")
+    page.click("#rules button", "Release")
+    page.eventually("document.querySelector('#lines .of-join') && !document.querySelector('#lines [aria-busy]')")
     page.fill("#new-value", AWKWARD)
     for text in ("Write a record", "Latest records", "Move to 2", "Elect preferred", "Crash its leader"):
         act(page, "#chosen button", text)
@@ -116,7 +102,7 @@ def expire_button(page, name):
     return f".group > :nth-child({names.index(name) + 1}) button"
 
 
-def click_replicated(_, page):
+def click_replicated(page):
     act_on_node(page, "broker-2", "Power off")
     act(page, ".skip button", "10 s")  # Its session ends, so that it leaves the ISR.
     for node, text in (("broker-2", "Wipe disk"), ("broker-1", "Crash"), ("broker-2", "Restart")):
@@ -127,148 +113,40 @@ def click_replicated(_, page):
     act_on_node(page, "controller-3001", "Crash")
 
 
-@contextlib.contextmanager
-def prepared(kind):
-    with clients.Wavetank(settings=SMALL_TOPICS, **OPTIONS[kind]) as tank:
-        for command in SETUP[kind]:
-            fields = {key: value for key, value in command.items() if key != "do"}
-            tank.call("POST", f"/v1/commands/{command['do']}", fields)
-        yield tank
-
-
-def compared(lines):
+def commands_in(story):
     """Returns the words of each command and its outcome. The languages give fields in different orders."""
-    unnamed = (re.sub(r"session of \S{20,}", "session of MEMBER", line) for line in lines if "client late" not in line)
+    assert "earlier lines" not in story
+    lines = re.findall(r"(?m)^ +\d+\.\d+  (?:test|clock) +(.*)$", story)
+    unnamed = (re.sub(r"session of \S{20,}", "session of MEMBER", line) for line in lines)
     return [sorted(re.findall(r"[^\s(),:]+", line)) for line in unnamed]
 
 
-def commands_of(tank):
-    events = tank.api.get_live_view().events
-    return compared(f"{event['what']} {event.get('result', '')}"
-                    for event in events if event["who"] in ("test", "clock"))
-
-
-def run(*command, **options):
-    done = subprocess.run(command, text=True, capture_output=True, timeout=280, check=False, **options)
-    assert done.returncode == 0, f"{command[0]} failed:\n{done.stdout}{done.stderr}"
-    return done.stdout
-
-
-def save(path, *lines):
-    path.write_text("\n".join([*lines, ""]), encoding="utf-8")
-
-
-def run_python(folder, imports, parts):
-    tests = [f"def test_{kind}(wavetank):\n{textwrap.indent(code, '    ')}\ntest_{kind}(wavetank.attach({address!r}))\n"
-             for kind, address, code in parts]
-    save(folder / "lines.py", "import wavetank", *imports, *tests)
-    run(sys.executable, "-B", folder / "lines.py", env={**os.environ, "PYTHONPATH": str(SOURCE / "packages/python")})
-
-
-def run_node(folder, imports, parts):
-    tests = [f"test('{kind}', async () => {{\nconst tank = await attach('{address}');\n{code}\n}});"
-             for kind, address, code in parts]
-    save(folder / "lines.js", "const test = require('node:test');",
-         f"const {{attach}} = require({json.dumps(str(SOURCE / 'packages/node'))});", *imports, *tests)
-    run("node", folder / "lines.js")
-
-
-def run_go(folder, imports, parts):
-    tests = [f'func Test{kind.title()}(t *testing.T) {{\ntank := wavetank.Attach(t, "{address}")\n{code}\n}}'
-             for kind, address, code in parts]
-    save(folder / "lines_test.go", "package lines", 'import "testing"', 'import "wavetank"', *imports, *tests)
-    save(folder / "go.mod", "module lines", "go 1.27", "require wavetank v0.0.0", "replace wavetank => ./package")
-    shutil.copytree(SOURCE / "packages/go", folder / "package")
-    (folder / "package/program.gz").touch()  # Packaging puts the program there, and attaching does not need it.
-    run("go", "test", "-vet=off", "-count=1", cwd=folder, env={**os.environ, "GOPROXY": "off", "GOTOOLCHAIN": "local"})
-
-
-def run_java(folder, imports, parts):
-    """The fixture's sources need JUnit to compile, although this program does not use its extension."""
-    package = SOURCE / "packages/java"
-    jars = sorted(pathlib.Path.home().glob(".m2/repository/org/junit/jupiter/junit-jupiter-api/5.*/*.jar"))
-    if not jars:
-        run("mvn", "--batch-mode", "--quiet", "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy",
-            "-Dartifact=org.junit.jupiter:junit-jupiter-api:5.10.2", f"-DoutputDirectory={folder}", cwd=folder)
-        jars = sorted(folder.glob("*.jar"))
-    blocks = [f'try (var tank = wavetank.WavetankCluster.attach("{address}").start()) {{\n{code}\n}}'
-              for _, address, code in parts]
-    save(folder / "Lines.java", *imports, "class Lines { public static void main(String[] words) {", *blocks, "}}")
-    quick = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
-    run("javac", *(f"-J{flag}" for flag in quick), "-encoding", "UTF-8", "-nowarn", "-cp", jars[-1], "-sourcepath",
-        package / "src/main/java", "-d", folder, folder / "Lines.java")
-    run("java", *quick, "-cp", f"{folder}:{jars[-1]}", "Lines")
-
-
-def run_curl(_, __, parts):
-    for _, address, code in parts:
-        script = re.sub(r"http://[\d.:]+", address, code)
-        responses = run("bash", "-euo", "pipefail", "-c", script, env={**os.environ, "no_proxy": "*"})
-        assert '{"error"' not in responses, responses
-
-
-def run_cpp(folder, imports, codes):
-    """Returns the commands of the program's own clusters."""
-    configs = "".join(f'options.broker_configs["{key}"] = "{value}";' for key, value in SMALL_TOPICS.items())
-    blocks = ["\n".join(["{", "wavetank::Options options;", CPP_OPTIONS[kind], configs,
-                         "wavetank::Cluster tank(options);",
-                         *(f'tank.execute(R"json({json.dumps(command)})json");' for command in SETUP[kind]), code,
-                         'std::printf("%s\\f", tank.timeline().c_str());', "}"]) for kind, code in codes.items()]
-    save(folder / "lines.cc", "#include <wavetank/cluster.h>", "#include <cstdio>", *imports,
-         "int main() {", *blocks, "}")
-    library = pathlib.Path(os.environ["WT_LIBRARY"])
-    run(os.environ["CXX"], "-std=c++20", "-Wall", "-Werror", f"-I{SOURCE}/include", folder / "lines.cc", library,
-        f"-Wl,-rpath,{library.parent}", "-o", folder / "lines")
-    timelines = run(folder / "lines").split("\f")[:-1]
-    assert not any("earlier lines" in timeline for timeline in timelines)
-    return [compared(re.findall(r"(?m)^ +\d+\.\d+  (?:test|clock) +(.*)$", timeline)) for timeline in timelines]
-
-
-def run_attached(runner, folder, imports, codes):
-    with contextlib.ExitStack() as stack:
-        tanks = {kind: stack.enter_context(prepared(kind)) for kind in codes}
-        runner(folder, imports, [(kind, tanks[kind].control, code) for kind, code in codes.items()])
-        return [commands_of(tank) for tank in tanks.values()]
-
-
 def click_everything():
-    """Returns the commands of each cluster, and for each language its imports and its code by cluster."""
-    expected, pasted = [], {}
+    """Returns the commands of each cluster, and the code that was copied from its page."""
+    expected, copies = {}, {}
     with Page("about:blank", height=1800) as page:
         for kind, click in (("shared", click_shared), ("replicated", click_replicated)):
-            with prepared(kind) as tank:
+            with CLUSTERS[kind].start() as tank:
                 page.open(tank.control)
-                click(tank, page)
-                expected.append(commands_of(tank))
-                for label in page.run("[...document.querySelectorAll('#languages button')].map(one => one.innerText)"):
-                    page.click("#languages button", label)
-                    imports, codes = pasted.setdefault(label, (set(), {}))
-                    imports.update(page.run("imports.textContent").splitlines())
-                    codes[kind] = "\n".join(scenes.lines(page))
+                # On a slow machine the open transaction is a trouble by now, which folds the controls away.
+                page.run("look().then(() => document.querySelectorAll('.fold').forEach(one => setFolded(one, false)))")
+                click(page)
+                expected[kind] = commands_in(tank.story())
+                copies[kind] = {label: re.sub(IDLE_TIME, "", text) for label, text in pasting.copy_all(page).items()}
                 page.open("about:blank")
         assert not page.complaints, page.complaints
-    return expected, pasted
+    return expected, copies
 
 
 def main():
     clients.check_tools()
-    expected, pasted = click_everything()
-    assert len(expected[0]) > 60 and ".members[" in pasted["Python"][1]["shared"]
-    runners = {"Python": (sys.executable, run_python), "Node": ("node", run_node), "Go": ("go", run_go),
-               "Java": ("javac", run_java), "curl": ("curl", run_curl), "C++": (os.environ.get("CXX", ""), None)}
-    assert runners.keys() == pasted.keys()
-    for label, (program, runner) in runners.items():
-        if not shutil.which(program) or (runner is None and "WT_LIBRARY" not in os.environ):
-            print(f"{label}: NOT RUN, because its compiler or library is missing")
-            continue
-        imports, codes = sorted(pasted[label][0]), pasted[label][1]
-        with tempfile.TemporaryDirectory(prefix="wavetank-snippets-") as name:
-            folder = pathlib.Path(name)
-            ran = run_attached(runner, folder, imports, codes) if runner else run_cpp(folder, imports, codes)
-        for commands, wanted in zip(ran, expected, strict=True):
-            for command, clicked in zip(commands, wanted, strict=True):
+    expected, copies = click_everything()
+    assert len(expected["shared"]) > 60 and ".members[" in copies["shared"]["Python"]
+    for label, outcomes in pasting.run_all(CLUSTERS, copies, with_data=False):
+        for kind, wanted in expected.items():
+            for command, clicked in zip(commands_in(outcomes[kind].story), wanted, strict=True):
                 assert command == clicked, f"{label} ran {command} instead of {clicked}"
-        print(f"{label}: {sum(map(len, expected))} commands are equal", flush=True)
+        print(f"{label}: {sum(map(len, expected.values()))} commands are equal", flush=True)
 
 
 if __name__ == "__main__":

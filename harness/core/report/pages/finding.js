@@ -54,7 +54,7 @@ function buildStep(step, lanes) {
   const arrow = peer >= 0 && make(isInward === peer > own ? 'b.back' : 'b',
                                   {style: `--from: ${Math.min(own, peer)}; --span: ${Math.abs(own - peer)}`});
   return make(['div.step', ...step.traits].join('.'), {style: laneStyle(laneOfStep(step), lanes), tabIndex: 0},
-    make('time', {}, (step.us / 1e6).toFixed(3)),
+    make('time', {}, clock(step.us / 1000)),
     make('div.track', {'aria-hidden': true}, arrow, make('i', isInward ? {style: `--at: ${peer}`} : {})),
     make('p', {}, make('span.actor', {}, step.instance ? `${step.service}#${step.instance}` : step.service),
          make('span.brief', {}, step.brief), make('span.whole', {}, step.text),

@@ -1,6 +1,7 @@
 // Asks the control API how all stands, again and again, and shows it.
 
-let state = null;     // the last overview
+/** @type {LiveView} The last overview. It is null until the first look. */
+let state = null;
 let change = 0;       // the story is known up to here
 let startedNs = null; // of which cluster
 const events = new Map();  // of the story, by id
@@ -16,6 +17,19 @@ function button(label, kind, what) {
   return make(`button${kind ? '.' + kind : ''}`, {type: 'button', onclick: what}, label);
 }
 
+// Brings what a click has opened into the window.
+function reveal(element) {
+  element.style.scrollMargin = `${document.querySelector('header').offsetHeight + 8}px 0 12px`;
+  element.scrollIntoView({block: 'nearest'});
+}
+
+// The focus never passes to another button, where the next Enter would start a fault.
+function refocus(element, label) {
+  const same = [...element.querySelectorAll('button')].find(one => one.textContent === label);
+  if (!same && element.tabIndex < 0) element.tabIndex = -1;
+  (same ?? element).focus({preventScroll: true});
+}
+
 // Elements stay where they are while nothing about them changes: a button must not go away under the hand.
 function keep(parent, items, keyOf, build) {
   const old = new Map([...parent.children].map(element => [element.dataset.key, element]));
@@ -29,11 +43,9 @@ function keep(parent, items, keyOf, build) {
       fresh.dataset.key = key;
       fresh.look = look;
       if (element) {
-        const at = [...element.querySelectorAll('button')].indexOf(document.activeElement);
-        const focused = element === document.activeElement;
+        const focused = element.contains(document.activeElement) && document.activeElement;
         element.replaceWith(fresh);
-        if (focused) fresh.focus({preventScroll: true});
-        if (at >= 0) (fresh.querySelectorAll('button')[at] || fresh.querySelector('button'))?.focus();
+        if (focused) refocus(fresh, focused === element ? null : focused.textContent);
       }
       element = fresh;
     }
@@ -49,7 +61,10 @@ function setFolded(toggle, folded) {
   toggle.ariaExpanded = String(!folded);
   toggle.closest('section').classList.toggle('folded', folded);
 }
-for (const toggle of document.querySelectorAll('.fold')) toggle.onclick = () => setFolded(toggle, toggle.ariaExpanded === 'true');
+for (const toggle of document.querySelectorAll('.fold')) toggle.onclick = () => {
+  setFolded(toggle, toggle.ariaExpanded === 'true');
+  reveal(toggle.closest('section'));
+};
 
 // Only a page that opens on a trouble folds by itself, because later somebody may be using the controls.
 function showDiagnosis(isFirstLook) {

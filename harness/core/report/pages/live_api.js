@@ -13,23 +13,34 @@
 
 const host = /** @type { {wavetankHost?: Host}} */ (/** @type {unknown} */ (window)).wavetankHost;
 
-/** @type {Host['request']} */
-async function send(method, path, body) {
+const longestLookMs = 30_000;
+
+/** @typedef {Error & {code: string}} CommandError A failure of the network has no code of the control API. */
+
+/**
+ * @param {string} method
+ * @param {string} path
+ * @param {string} [body]
+ * @param {number} [timeoutMs]
+ * @returns {Promise<Reply>}
+ */
+async function send(method, path, body, timeoutMs) {
   if (host) return host.request(method, path, body);
-  const response = await fetch(path, {method, body});
+  const response = await fetch(path, {method, body, signal: timeoutMs ? AbortSignal.timeout(timeoutMs) : null});
   return {status: response.status, text: await response.text()};
 }
 
 /**
- * Returns the parsed response, and throws the message of an error.
+ * Returns the parsed response, or throws a CommandError.
  * @param {string} method
  * @param {string} path
  * @param {object} [body]
+ * @param {number} [timeoutMs]
  */
-async function call(method, path, body) {
-  const {status, text} = await send(method, path, body && JSON.stringify(body));
+async function call(method, path, body, timeoutMs) {
+  const {status, text} = await send(method, path, body && JSON.stringify(body), timeoutMs);
   const response = JSON.parse(text);
-  if (status >= 400) throw new Error(response.error.message);
+  if (status >= 400) throw Object.assign(new Error(response.error.message), {code: response.error.code});
   return response;
 }
 

@@ -1,8 +1,4 @@
-// "For your test": every click is one command, which leaves its line here unless the cluster rejects it.
-
-const mostSteps = 500;
-/** @type {Step[]} */
-let testSteps = [];
+// The panel "For your test", which shows the steps as code.
 
 // A host has no address that curl could call.
 const languageLabels = Object.entries(languages).map(([name, {label}]) => [name, label]).concat(host ? [] : [['curl', 'curl']]);
@@ -14,10 +10,16 @@ let testLanguage = languageLabels.find(([name]) => name === remembered('wavetank
  */
 const withBreaks = part => typeof part === 'string' ? part.split(/(?<=\))(?=\.)|(?<=\{)/).flatMap(piece => [piece, make('wbr')]).slice(0, -1) : [part];
 
+let shownScript = '';
+
 function showCode() {
-  const {imports, lines} = snippets(testLanguage, testSteps);
-  byId('lines').replaceChildren(...lines.map((line, i) =>
-      make('li', {ariaBusy: testSteps[i].pending ? 'true' : null}, make('code', {}, ...highlighted(line).flatMap(withBreaks)))));
+  saveScript();
+  const look = JSON.stringify([testLanguage, script.steps.filter(step => !step.isHidden).map(step => ({...step, seen: null}))]);
+  if (look === shownScript) return;
+  shownScript = look;
+  const {imports, lines} = snippets(testLanguage, script.steps, script.isCut);
+  byId('lines').replaceChildren(...lines.map(({step, text}) => make(`li.of-${step.kind}`, {ariaBusy: step.isPending ? 'true' : null},
+      make('code', {}, ...highlighted(text).flatMap(withBreaks)))));
   byId('imports').textContent = imports.join('\n');
   byId('imports').hidden = !imports.length;
   for (const id of ['listing', 'copy', 'clear']) byId(id).hidden = !lines.length;
@@ -26,45 +28,23 @@ function showCode() {
   for (const tab of byId('languages').children) tab.ariaPressed = String(tab.getAttribute('value') === testLanguage);
 }
 
-/** @param {Step} step */
-function addTestStep(step) {
-  testSteps = [...testSteps.slice(1 - mostSteps), step];
-  showCode();
-}
-
 // The playground has buttons of its own around this page.
-if (host) Object.assign(host, {async addTestStep(/** @type {Step} */ step) {
+if (host) Object.assign(host, {async addTestStep(/** @type {Step} */ {command, fields}) {
   if (!definitions) await readDefinitions();
-  addTestStep(step);
+  addStep('call', command, fields);
+  showCode();
 }});
 
-/**
- * Runs a command for a click, and returns its response, or nothing if it was rejected.
- * @param {string} command
- * @param {Fields} fields
- * @param {Partial<Step>} more
- */
-async function act(command, fields = {}, more = {}) {
-  /** @type {Step} */
-  const step = {command, fields, ...more, pending: true};
-  addTestStep(step);
-  let response;
-  try {
-    response = await runCommand(command, fields);
-    if (command === 'add_rule') step.addedRule = response.rule;
-    complain(response.warning ?? '');
-  } catch (error) {
-    testSteps = testSteps.filter(one => one !== step);
-    complain(/** @type {Error} */ (error).message);
-  }
-  await look().catch(() => {});  // The next round reports a cluster that is gone.
-  step.pending = false;
-  showCode();
-  return response;
+// A call that is still waiting would block the test.
+function copiedCode() {
+  const steps = script.steps.map(step => step.isPending && step.command !== 'advance' ? {...step, isBackground: true} : step);
+  const {imports, lines} = snippets(testLanguage, steps, script.isCut);
+  return [...imports, ...(imports.length ? [''] : []), ...lines.map(line => line.text)].join('\n');
 }
 
 function clearCode() {
-  testSteps = [];
+  dropSteps(script.steps.length, state?.rules ?? []);
+  script.isCut = false;
   showCode();
 }
 
@@ -76,7 +56,7 @@ byId('languages').append(...languageLabels.map(([value, label]) => make('button'
 byId('clear').addEventListener('click', clearCode);
 byId('copy').addEventListener('click', async () => {
   try {
-    await navigator.clipboard.writeText(snippets(testLanguage, testSteps).lines.join('\n'));
+    await navigator.clipboard.writeText(copiedCode());
     byId('copy').textContent = 'Copied';
     setTimeout(() => { byId('copy').textContent = 'Copy'; }, 1500);
   } catch {

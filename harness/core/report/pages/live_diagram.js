@@ -50,7 +50,7 @@ function diagramRows({connections, quorum, brokers, closed_ports: closedPorts, b
 function buildNode({name, kind, id, title, note, status, active, portClosed}) {
   const about = status === 'running' ? note : status;
   const style = kind === 'broker' && status === 'running' ? `--of: var(${brokerColour(id)})` : '';
-  return make(`button.node.of-${kind}.${status}${active ? '.active' : ''}`, {type: 'button', style, onclick: () => chooseNode(name)},
+  return make(`button.node.of-${kind}.${status}${active ? '.active' : ''}`, {type: 'button', style, onclick: () => openNode(name)},
       make('b', {}, make('i'), title), about && make(`span${portClosed || note === 'fenced' ? '.warn' : ''}`, {}, about));
 }
 
@@ -98,6 +98,15 @@ function chooseNode(name, peer) {
   keep(byId('peer'), peers, String, (/** @type {string} */ value) => make('option', {value}, nodeTitle(value)));
   if (peers.includes(wanted) && byId('peer').value !== wanted) byId('peer').value = wanted;
   drawLinks();
+}
+
+/**
+ * @param {string} name
+ * @param {string} [peer]
+ */
+function openNode(name, peer) {
+  chooseNode(name, peer);
+  reveal(byId('node-bar'));
 }
 
 /**
@@ -162,7 +171,7 @@ function drawLinks() {
       path.setAttribute('d', d);
       path.setAttribute('class', part);
     }
-    wire.addEventListener('click', () => chooseNode(ends[0], ends[1]));
+    wire.addEventListener('click', () => openNode(ends[0], ends[1]));
     return wire;
   });
 }

@@ -70,7 +70,9 @@ const languages = {
     statement: (expression, variable) => `${variable ? `auto ${variable} = ` : ''}${expression};`,
     ruleId: variable => `${variable}.rule`,
     memberId: (group, index) => `tank.group(${group}).members.at(${index}).member_id`,
-    imports: [[/wavetank::api::/, '#include <wavetank/api.h>']],
+    imports: [[/\btank\b/, '#include <wavetank/cluster.h>'], [/wavetank::api::/, '#include <wavetank/api.h>'],
+              [/std::chrono::/, '#include <chrono>'], [/std::async/, '#include <future>'],
+              [/std::logic_error/, '#include <stdexcept>'], [/std::this_thread::/, '#include <thread>']],
   },
   python: {
     label: 'Python',
@@ -85,7 +87,8 @@ const languages = {
     statement: (expression, variable) => `${variable ? `${variable} = ` : ''}${expression}`,
     ruleId: variable => `${variable}["rule"]`,
     memberId: (group, index) => `wavetank.group(${group}).members[${index}].member_id`,
-    imports: [],
+    imports: [[/\btime\.sleep/, 'import time'], [/\bThreadPoolExecutor\b/, 'from concurrent.futures import ThreadPoolExecutor'],
+              [/\bWavetankError\b/, 'from wavetank import WavetankError']],
   },
   java: {
     label: 'Java',
@@ -93,7 +96,7 @@ const languages = {
     method: camelCase,
     duration(ms) {
       const [count, unit] = wholeTime(ms);
-      return {second: `Duration.ofSeconds(${count})`, millisecond: `Duration.ofMillis(${count})`,
+      return {second: `Duration.ofSeconds(${count})`, millisecond: `Duration.ofMillis(${literal(this, count)})`,
               microsecond: `Duration.ofNanos(${count}_000L)`}[unit];
     },
     list: items => `List.of(${items.join(', ')})`,
@@ -104,7 +107,10 @@ const languages = {
     ruleId: variable => `${variable}.rule()`,
     memberId: (group, index) => `tank.api().getGroup(new Api.GetGroupRequest(${group})).members().get(${index}).memberId()`,
     imports: [[/\bDuration\./, 'import java.time.Duration;'], [/\bList\./, 'import java.util.List;'],
-              [/\bApi\./, 'import wavetank.Api;']],
+              [/\bCompletableFuture\./, 'import java.util.concurrent.CompletableFuture;'],
+              [/\bCompletionException\b/, 'import java.util.concurrent.CompletionException;'],
+              [/\bLockSupport\./, 'import java.util.concurrent.locks.LockSupport;'],
+              [/\bApi\./, 'import wavetank.Api;'], [/\bWavetankException\b/, 'import wavetank.WavetankException;']],
   },
   go: {
     label: 'Go',

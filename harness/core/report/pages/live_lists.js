@@ -2,11 +2,15 @@
 
 // --- partitions: only rows that can be seen are there ---
 
-const rowHeight = 32;
 let partitions = [];  // all
 let shown = [];       // that the filter leaves
-let chosen = null;    // the key of one
+/** @type {string | null} The key of one. */
+let chosen = null;
 let rows = [];
+
+const chosenPartition = () => partitions.find(one => one.key === chosen);
+// In a narrow list a row has two lines, and so has the head.
+const rowHeightNow = () => $('partitions').firstElementChild.offsetHeight || 32;
 
 function readPartitions() {
   const before = new Map(partitions.map(partition => [partition.key, partition.leo]));
@@ -43,10 +47,12 @@ function choosePartitions() {
 function showPartitions() {
   choosePartitions();
   const list = $('partitions');
+  const rowHeight = rowHeightNow();
   $('depth').style.height = `${Math.max(1, shown.length) * rowHeight}px`;
   const first = Math.max(0, Math.floor(list.scrollTop / rowHeight) - 2);
   const count = Math.min(shown.length - first, Math.ceil((list.clientHeight || 452) / rowHeight) + 4);
   const deepest = shown.reduce((most, partition) => Math.max(most, partition.leo), 1);
+  list.style.setProperty('--digits', grouped(deepest).length);
   while (rows.length < count) {
     const cells = ['name', '', 'isr', 'number second', '', 'number quiet', 'number', 'number', 'number'];
     const row = make('div.row', {role: 'option'}, ...cells.map(name => make('span', {className: name})));
@@ -56,7 +62,9 @@ function showPartitions() {
   }
   rows.forEach((row, i) => {
     row.hidden = i >= count;
-    if (!row.hidden) fillRow(row, shown[first + i], first + i, deepest);
+    if (row.hidden) return;
+    row.style.top = `${(first + i) * rowHeight}px`;
+    fillRow(row, shown[first + i], first + i, deepest);
   });
   showChosen();
 }
@@ -64,7 +72,6 @@ function showPartitions() {
 function fillRow(row, partition, place, deepest) {
   row.partition = partition;
   row.id = `p-${place}`;
-  row.style.top = `${place * rowHeight}px`;
   row.setAttribute('aria-selected', partition.key === chosen);
   row.classList.toggle('changed', partition.changed);
   const look = JSON.stringify([partition, deepest]);
@@ -74,7 +81,7 @@ function fillRow(row, partition, place, deepest) {
   const [name, mark, replicas, ofEpoch, log, ...numbers] = row.children;
   const {key, trouble} = partition;
   const marks = [...lossMarks(partition)];
-  if (trouble && !marks.length) marks.push(make(`span.pill.${troubleColour(trouble)}`, {}, troubleLabels[trouble.kind]));
+  if (trouble && !marks.length) marks.push(make(`span.pill.${troubleColour(trouble)}`, {title: troubleLabels[trouble.kind]}, troubleLabels[trouble.kind]));
   name.replaceChildren(make('span', {title: key}, make('bdi', {dir: 'ltr'}, key)), ...marks);
   replicas.replaceChildren(...replicaMarks(partition));
   mark.replaceChildren(brokerMark(leader));
@@ -94,12 +101,14 @@ function fillRow(row, partition, place, deepest) {
 function choose(key) {
   chosen = chosen === key ? null : key;
   showPartitions();
-  showReplicas(partitions.find(one => one.key === chosen));
-  if (chosen) $('chosen').scrollIntoView({block: 'nearest'});
+  showDetails();
+  if (chosen) reveal($('chosen'));
 }
 
 // The format can change, and the live view lacks it, so it is asked for with each new change of the timeline.
-async function showEntryFormat(topic) {
+async function showEntryFormat() {
+  const topic = chosenPartition()?.topic;
+  if (topic === undefined) return;
   const look = `${chosen} ${state.change}`;
   if ($('entry-format').asked === look) return;
   $('entry-format').asked = look;
@@ -108,17 +117,19 @@ async function showEntryFormat(topic) {
 }
 
 function showChosen() {
-  const partition = partitions.find(one => one.key === chosen);
+  const partition = chosenPartition();
   $('chosen').hidden = !partition;
-  if ($('records').partition !== partition?.key) $('records').replaceChildren();
+  if (!partition || $('chosen-name').textContent !== chosen) $('replicas').replaceChildren();
+  followRecords(partition);
   const place = shown.indexOf(partition);
   if (place >= 0) $('partitions').setAttribute('aria-activedescendant', `p-${place}`);
   if (!partition) return;
   const {topic, number, leader, replicas, isr} = partition;
-  showEntryFormat(topic);
   const replicated = state.log_kind === 'replicated';
   const others = state.brokers.filter(({id, status}) => id !== leader && status === 'running' && isr.includes(id));
-  const look = JSON.stringify([chosen, leader, isr, others.map(broker => broker.id)]);
+  // The command would wait for the next leader, and crash that one.
+  const canCrash = state.brokers.some(({id, status}) => id === leader && status !== 'down');
+  const look = JSON.stringify([chosen, leader, canCrash, isr, others.map(broker => broker.id)]);
   if ($('leader-actions').look === look) return;
   $('leader-actions').look = look;
   const where = {topic, partition: number};
@@ -128,81 +139,34 @@ function showChosen() {
     ...others.slice(0, 8).map(({id}) => button(`Move to ${id}`, '', () => act('move_leader', {...where, to: id}))),
     leader !== replicas[0] && isr.includes(replicas[0]) && button('Elect preferred', '', () => act('elect_leader', where)),
     leader < 0 && replicated && button('Unclean election', 'harm', () => act('elect_leader', {...where, unclean: true})),
-    leader >= 0 && button('Crash its leader', 'harm', () => act('crash_leader', {topic, partition: number})),
+    canCrash && button('Crash its leader', 'harm', () => act('crash_leader', {topic, partition: number})),
   ].filter(Boolean));
 }
 
-// Returns the last offset from which `limit` records can be read, or `start`. Markers, aborted records and compaction
-// leave gaps of any size, so it looks back in doubling steps and then halves the interval.
-async function startOfLatest(fields, start, end) {
-  const isEnough = async from => {
-    const {records, more} = await runCommand('read_records', {...fields, from, decode: false});
-    return records.every(({offset}) => offset < end) && (records.length === fields.limit || Boolean(more));
-  };
-  let low = Math.max(0, start, end - fields.limit);
-  let high = low + 1;
-  while (low > Math.max(0, start) && !await isEnough(low)) [low, high] = [Math.max(0, start, 2 * low - end), low];
-  while (high - low > 1) {
-    const middle = Math.floor((low + high) / 2);
-    if (await isEnough(middle)) low = middle; else high = middle;
-  }
-  return low;
-}
-
-// Returns the latest records below `end`, whatever has become of their transactions.
-async function latestUncommitted(fields, start, end) {
-  const all = {...fields, uncommitted: true};
-  const {records} = await runCommand('read_records', {...all, from: await startOfLatest(all, start, end)});
-  return records.filter(({offset}) => offset < end);
-}
-
-async function showLatestRecords() {
-  const {key, topic, number, log_start: start, lso, hw} = partitions.find(one => one.key === chosen);
-  const fields = {topic, partition: number, limit: 10};
-  const page = await act('read_records', {...fields, from: await startOfLatest(fields, start, lso)});
-  if (!page) return;
-  const committed = page.records.filter(({offset}) => hw === lso || offset < lso);
-  // Below the LSO, a record that only an uncommitted read returns is aborted.
-  const end = Math.min(lso, page.more && committed.length < fields.limit ? page.more[0].offset : lso);
-  const hasGaps = committed.length < end - (committed.length < fields.limit ? start : committed[0].offset);
-  const isLeftOut = ({offset}) => !committed.some(one => one.offset === offset) && !(page.more && offset < committed[0]?.offset);
-  const aborted = hasGaps ? (await latestUncommitted(fields, start, end)).filter(isLeftOut) : [];
-  const lines = [...committed, ...aborted].sort((a, b) => a.offset - b.offset)
-      .map(record => buildRecord(topic, record, aborted.includes(record) ? 'aborted' : undefined));
-  if (hw > lso) {
-    const held = await latestUncommitted(fields, lso, hw);
-    if (held[0]?.offset > lso) held.unshift(...await latestUncommitted({...fields, limit: 1}, lso, lso + 1));
-    lines.push(make('li.warn', {}, `An open transaction holds back everything from offset ${grouped(lso)} on. Its first record, and the latest ones:`),
-               ...held.map(record => buildRecord(topic, record, record.offset === lso ? 'open' : 'behind the LSO')));
-  }
-  if (key !== chosen) return;
-  $('records').partition = key;
-  $('records').replaceChildren(...lines);
-  if (!lines.length) $('records').append(make('li.quiet', {}, 'no records'));
-}
-
-// Reading records is a command that a recording keeps, so it happens only on a click.
-$('read').addEventListener('click', () => showLatestRecords().catch(error => complain(error.message)));
 $('write').addEventListener('submit', event => {
   event.preventDefault();
-  const {topic, number} = partitions.find(one => one.key === chosen);
+  const {topic, number} = chosenPartition();
   act('write_records', {topic, records: [{value: $('new-value').value, partition: number}]});
 });
 
 $('partitions').addEventListener('scroll', showPartitions, {passive: true});
 $('partitions').addEventListener('keydown', event => {
   const steps = {ArrowDown: 1, ArrowUp: -1, PageDown: 12, PageUp: -12, Home: -Infinity, End: Infinity};
-  if (event.key === 'Enter') $('chosen').querySelector('button')?.focus();
+  if (event.key === 'Enter' && chosen) {
+    $('chosen').focus({preventScroll: true});
+    reveal($('chosen'));
+  }
   if (event.key === 'Escape' && chosen) choose(chosen);
   if (!(event.key in steps) || !shown.length) return;
   event.preventDefault();
   const from = shown.findIndex(partition => partition.key === chosen);
   const to = Math.min(shown.length - 1, Math.max(0, from + steps[event.key]));
   chosen = shown[to].key;
-  showReplicas(shown[to]);
   const list = $('partitions');
+  const rowHeight = rowHeightNow();
   list.scrollTop = Math.min(Math.max(list.scrollTop, (to + 2) * rowHeight - list.clientHeight), to * rowHeight);
   showPartitions();
+  showDetails();
 });
 $('filter').addEventListener('input', () => { $('partitions').scrollTop = 0; showPartitions(); });
 $('internal').addEventListener('change', () => { showCluster(); showPartitions(); });
@@ -211,6 +175,7 @@ addEventListener('resize', () => state && showPartitions());
 // --- groups, transactions, subscriptions ---
 
 const mostOwned = 40;
+const mostSubscriptions = 200;  // From so many on, the overview adds no further topic.
 
 function buildGroup(group) {
   const offsets = new Map(group.offsets.map(offset => [`${offset.topic}-${offset.partition}`, offset]));
@@ -223,9 +188,12 @@ function buildGroup(group) {
   };
   const some = (list, build) => list.slice(0, mostOwned).map(build).concat(
       list.length > mostOwned ? [make('span.quiet', {}, `and ${list.length - mostOwned} more`)] : []);
+  const namesakes = new Map();
+  for (const name of group.members.flatMap(member => [...new Set([member.instance_id, member.client_id])]))
+    namesakes.set(name, (namesakes.get(name) ?? 0) + 1);
   const members = group.members.map((member, memberIndex) => {
     const name = member.instance_id || member.client_id;
-    const isShared = group.members.some(other => other !== member && [other.instance_id, other.client_id].includes(name));
+    const isShared = namesakes.get(name) > 1;
     const expire = () => isShared || !name ? act('expire_member', {group: group.group, member: member.member_id}, {memberIndex}) :
                                              act('expire_member', {group: group.group, member: name});
     return make('div.member', {}, make('span', {title: member.member_id}, name),
@@ -268,9 +236,12 @@ function showLists() {
     const items = state[name].map(({left_ms, ...item}) => item);
     keep($(name), items, keyOf, build);
     if ($(`${name}-section`)) $(`${name}-section`).hidden = !items.length;
-    const count = state.counts[name];
-    if (count > items.length) $(`${name}-count`).textContent = `the first ${items.length} of ${grouped(count)}`;
   }
+  for (const name of ['groups', 'transactions']) {
+    const [listed, count] = [state[name].length, state.counts[name]];
+    $(`${name}-count`).textContent = count > listed ? `the first ${listed} of ${grouped(count)}` : '';
+  }
+  $('subscriptions-count').textContent = state.subscriptions.length >= mostSubscriptions ? 'those of further topics are left out' : '';
 }
 
 // --- the schema registry ---

@@ -12,6 +12,7 @@ const mostShownHeaders = 20;
 const recordStates = {
   aborted: 'Its transaction was aborted, so only read_uncommitted consumers get it.',
   open: 'Its transaction is open, and keeps the LSO at this offset.',
+  undecided: 'It belongs to an open Pulsar transaction, or lies behind one.',
   'behind the LSO': 'It may belong to the open transaction. No read_committed consumer gets it before that ends.',
 };
 const jsonToken = /"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:]|[^\s"{}[\],:]+/g;

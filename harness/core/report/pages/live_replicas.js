@@ -3,7 +3,7 @@
 /**
  * @typedef { {broker: number, log_start: number, leo: number, hw: number, flushed: number}} ReplicaLog
  * @typedef { {leader: number, isr: number[], elr: number[], replica_logs: ReplicaLog[]}} ReplicatedPartition
- * @typedef { {topic: string, number: number, replicas: number[], isr: number[], lost: number, lost_acknowledged: number}} PartitionRow
+ * @typedef { {key: string, topic: string, number: number, replicas: number[], isr: number[], lost: number, lost_acknowledged: number}} PartitionRow
  * @typedef { {topic: string, partition: number, leader_epoch: number, first_offset: number, last_offset: number,
  *     acknowledged: number, cause: string}} Loss
  */
@@ -14,7 +14,6 @@ const lossCauses = {
   not_replicated: 'the new leader had not fetched them', unclean_election: 'an unclean election',
   last_known_leader: 'the last known leader came back without them', lost_disk: 'the last in-sync replica came back without them',
 };
-let replicaRequests = 0;
 
 /** @param {PartitionRow} partition */
 function replicaMarks({replicas, isr}) {
@@ -61,7 +60,6 @@ function replicaLine({leader, isr, elr}, log) {
 
 /** @param {PartitionRow | undefined} partition */
 async function showReplicas(partition) {
-  const request = ++replicaRequests;
   const lines = partition ? await replicaLines(partition).catch(() => []) : [];  // Its topic may just have been deleted.
-  if (request === replicaRequests) byId('replicas').replaceChildren(...lines);
+  if (partition?.key === chosen) byId('replicas').replaceChildren(...lines);
 }

@@ -74,7 +74,7 @@ async function buildRuleForm() {
   }
   byId('rule-topic').placeholder = 'any';
   byId('rule-once').checked = true;
-  byId('point').value = 'kafka.produce.appended';
+  byId('point').value = 'broker.derived.before';  // The page's own write passes it, on either kind of log.
   showActions();
 }
 
@@ -100,6 +100,11 @@ function arrangeRuleForm() {
     byId(part).append(label);
   }
   countMoreFields();
+  showRuleReach();
+}
+
+function showRuleReach() {
+  byId('rule-reach').textContent = state ? whyWriteMisses(ruleOfForm(), state) : '';
 }
 
 /** @param {HTMLInputElement} input */
@@ -147,9 +152,11 @@ function buildRule(rule) {
   const left = rule.left === undefined ? '' : rule.left === 0 ? ', used up' : `, ${grouped(rule.left)} left`;
   /** @param {string} command */
   const run = command => () => act(command, {rule: rule.rule});
+  const miss = rule.hits === 0 && whyWriteMisses(rule, state);
   return make('li.ruled', {}, make('span.quiet', {}, `rule ${rule.rule}`),
       make('span.words', {}, make('code', {}, rule.point), ...ruleConditions(rule).map(words => make('span.pill', {}, words)),
-          make('strong', {}, ruleAction(rule)), make(`span.${rule.hits ? 'warn' : 'second'}`, {}, hits + left)),
+          make('strong', {}, ruleAction(rule)), make(`span.${rule.hits ? 'warn' : 'second'}`, {}, hits + left),
+          miss && make('span.quiet.reach', {}, miss)),
       make('span.does', {}, rule.holding > 0 && button(`Release ${rule.holding}`, 'main', run('release_rule')),
           button('Remove', '', run('remove_rule'))));
 }
@@ -159,6 +166,7 @@ byId('action').addEventListener('change', arrangeRuleForm);
 byId('more').addEventListener('click', () => {
   byId('more-fields').hidden = !byId('more-fields').hidden;
   byId('more').ariaExpanded = String(!byId('more-fields').hidden);
+  reveal(byId('rule'));
 });
 byId('rule').addEventListener('input', ({target}) => {
   // These three exclude each other.
@@ -167,10 +175,15 @@ byId('rule').addEventListener('input', ({target}) => {
     for (const other of counts.filter(input => input !== target)) Object.assign(other, other.type === 'checkbox' ? {checked: false} : {value: ''});
   }
   countMoreFields();
+  showRuleReach();
 });
 // The browser can point at a wrong value only where it can be seen.
 byId('more-fields').addEventListener('invalid', () => { byId('more-fields').hidden = false; }, true);
-byId('rule').addEventListener('submit', event => {
+byId('rule').addEventListener('submit', async event => {
   event.preventDefault();
-  act('add_rule', ruleOfForm());
+  const rule = ruleOfForm();
+  await look().catch(() => {});  // The topic may be new.
+  const unknown = whyTopicIsUnknown(rule, state.topics.map(topic => topic.name));
+  if (unknown) return complain(unknown);
+  if (await act('add_rule', rule) && byId('rules').lastElementChild) reveal(byId('rules').lastElementChild);
 });

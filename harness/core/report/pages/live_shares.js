@@ -31,17 +31,19 @@ function buildSharePartition({topic, partition, start_offset: start, lag, ranges
 /** @param {string} words */
 const shareNote = words => make('div.member.quiet', {}, words);
 
+/** @param {unknown} group */
+async function shareLines(group) {
+  /** @type { {partitions: SharePartition[]}} */
+  const {partitions: all} = await runCommand('get_share_group', {share_group: group});
+  return [...all.slice(0, mostSharePartitions).map(buildSharePartition),
+          ...(all.length > mostSharePartitions ? [shareNote(`and ${counted(all.length - mostSharePartitions, 'more partition')}`)] : [])];
+}
+
 // The locks change all the time, so they are filled in apart from the group and its buttons.
 async function showShares() {
-  await Promise.all([...byId('groups').querySelectorAll('.shares')].map(async (element, i) => {
-    if (i >= mostShareGroups) return element.replaceChildren(shareNote(`Locks are shown for the first ${mostShareGroups} share groups.`));
-    try {
-      /** @type { {partitions: SharePartition[]}} */
-      const {partitions: all} = await runCommand('get_share_group', {share_group: element.closest('.group')?.getAttribute('data-key')});
-      element.replaceChildren(...all.slice(0, mostSharePartitions).map(buildSharePartition),
-          ...(all.length > mostSharePartitions ? [shareNote(`and ${counted(all.length - mostSharePartitions, 'more partition')}`)] : []));
-    } catch (error) {
-      element.replaceChildren(shareNote(/** @type {Error} */ (error).message));
-    }
-  }));
+  for (const [i, element] of [...byId('groups').querySelectorAll('.shares')].entries()) {
+    const group = element.closest('.group')?.getAttribute('data-key');
+    element.replaceChildren(...i < mostShareGroups ? await shareLines(group).catch(error => [shareNote(error.message)]) :
+                                                     [shareNote(`Locks are shown for the first ${mostShareGroups} share groups.`)]);
+  }
 }

@@ -2,12 +2,12 @@
 // one, and the typed interface otherwise.
 
 /**
- * @typedef {object} Step
- * @property {string} command
- * @property {Fields} fields
- * @property {number} [memberIndex] The member has no name of its own, and its id differs from run to run.
- * @property {number} [addedRule] The id that `add_rule` has returned.
- * @property {boolean} [pending]
+ * @typedef {object} Context What the line of a step needs to know of the other steps.
+ * @property {string} [variable] It receives the step's rule, or its call in the background, or is the call that a join ends.
+ * @property {Step} [origin] The step that has added the rule which this one names.
+ * @property {string} [failure] The code of the error that the step expects.
+ * @property {boolean} [isStarted] The step is a call in the background.
+ * @property {boolean} [needsPause] No later line waits until that call has begun.
  */
 
 /** @type {Record<string, string>} These methods take the fields of their command, in the order in which the page gives them. */
@@ -16,7 +16,7 @@ const shortMethods = {
   crash_leader: 'crash_leader', move_leader: 'move_leader', expire_member: 'expire', abort_transaction: 'abort',
 };
 const builderMethods = ['topic', 'partition', 'client_id', 'group', 'transactional_id', 'broker', 'api', 'command', 'once',
-                        'times', 'nth', 'skip', 'every', 'probability', 'restart'];
+                        'times', 'nth', 'skip', 'every', 'probability', 'restart', 'may_stay_unused'];
 const builderArguments = ['point', 'action', 'error', 'delay_ms', 'to', 'answers'];
 
 /** @param {Fields} rule */
@@ -67,52 +67,138 @@ function shortCall(language, {command, fields}) {
 }
 
 /**
+ * Returns the expression for a call, and whether it uses the typed interface.
  * @param {Language} language
  * @param {Step} step
- * @param {string | undefined} variable It receives the result.
- * @param {Step | undefined} origin The step that has added the rule which this one names.
+ * @param {Context} context
+ * @returns {[string, boolean]}
  */
-function programLine(language, step, variable, origin) {
+function callExpression(language, step, {origin, failure, isStarted}) {
+  // The methods of Go's fixture end the test at an error, and may not run in another goroutine.
+  const mustBeTyped = language === languages.go && (isStarted || failure !== undefined);
   const fields = {...step.fields};
-  if (origin && fitsBuilder(origin.fields))
-    return language.statement(`rule${origin.addedRule}.${language.method(step.command.replace('_rule', ''))}()`);
-  if (origin) fields.rule = new Code(language.ruleId(`rule${origin.addedRule}`));
+  const rule = `rule${origin?.addedRule}`;
+  if (origin && fitsBuilder(origin.fields)) {
+    if (!mustBeTyped) return [`${rule}.${language.method(step.command.replace('_rule', ''))}()`, false];
+    fields.rule = new Code(`int64(${rule}.ID)`);
+  } else if (origin) {
+    fields.rule = new Code(language.ruleId(rule));
+  }
   if (step.memberIndex !== undefined) fields.member = new Code(language.memberId(JSON.stringify(fields.group), step.memberIndex));
-  const short = shortCall(language, {...step, fields});
-  if (short) return language.statement(short, variable);
-  return language.statement(typedCall(language, step.command, fields), variable, step.command);
+  const short = mustBeTyped ? undefined : shortCall(language, {...step, fields});
+  return short ? [short, false] : [typedCall(language, step.command, fields), true];
+}
+
+/**
+ * @param {string} name A key of `languages`.
+ * @param {Step} step
+ * @param {Context} context
+ */
+function programLine(name, step, context) {
+  const [language, write] = [languages[name], statements[name]];
+  const {variable = '', origin, failure, isStarted, needsPause} = context;
+  if (step.kind === 'join') return write.join(variable, failure);
+  if (step.kind === 'fired' || step.kind === 'held') {
+    const rule = `rule${step.fields.rule}`;
+    if (origin && fitsBuilder(origin.fields)) return write.awaitRule(rule, step.count);
+    return write.requireHit(typedCall(language, 'get_rule', {rule: new Code(language.ruleId(rule))}), rule);
+  }
+  const [call, isTyped] = callExpression(language, step, context);
+  if (isStarted) return write.start(variable, call, step.command) + (needsPause ? `\n${write.pause}` : '');
+  if (failure) return write.failing(call, failure, step.command);
+  return language.statement(call, variable, isTyped ? step.command : undefined);
 }
 
 /**
  * @param {Step} step
- * @param {string | undefined} variable
- * @param {Step | undefined} origin
+ * @param {Context} context
  */
-function curlLine({command, fields, memberIndex}, variable, origin) {
+function curlLine({kind, command, fields, memberIndex, count}, {variable, origin, failure, isStarted, needsPause}) {
   /** @param {object} body */
   const quoted = body => `'${JSON.stringify(body).replaceAll("'", "'\\''")}'`;
   /** @type {(name: string, body: string) => string} */
   const curl = (name, body) => `curl -s ${location.origin}/v1/commands/${name} -d ${body}`;
-  if (variable) return `${variable}=$(${curl(command, quoted(fields))} | grep -o '"rule":[0-9]*' | cut -d: -f2)`;
-  if (origin) return curl(command, `'{"rule":'"$rule${origin.addedRule}"'}'`);
-  if (memberIndex === undefined) return curl(command, quoted(fields));
-  const group = quoted({group: fields.group});
-  return `member=$(${curl('get_group', group)} | grep -o '"member_id":"[^"]*"' | sed -n ${memberIndex + 1}p | cut -d: -f2-)\n` +
-      curl(command, `${group.slice(0, -2)},"member":'"$member"'}'`);
+  if (kind === 'join') return `wait $${variable}`;
+  if (variable && !isStarted) return `${variable}=$(${curl(command, quoted(fields))} | grep -o '"rule":[0-9]*' | cut -d: -f2)`;
+  let [before, body] = ['', quoted(fields)];
+  if (origin) body = `'{"rule":'"$rule${origin.addedRule}"'${count ? `,"holding":${count}` : ''}}'`;
+  if (kind === 'fired' || kind === 'held') return `${curl(command, body)} | grep -o '"hit":true'`;
+  if (memberIndex !== undefined) {
+    const group = quoted({group: fields.group});
+    before = `member=$(${curl('get_group', group)} | grep -o '"member_id":"[^"]*"' | sed -n ${memberIndex + 1}p | cut -d: -f2-)\n`;
+    body = `${group.slice(0, -2)},"member":'"$member"'}'`;
+  }
+  const line = before + curl(command, body) + (failure ? ` | grep -o '"code":"${failure}"'` : '');
+  return isStarted ? `${line} &\n${variable}=$!${needsPause ? '\nsleep 0.5' : ''}` : line;
 }
 
 /**
- * Returns one text for each step. A rule gets a variable only if a later line uses it, because Go rejects unused ones.
- * @param {string} name A key of `languages`, or "curl".
+ * Adds an assertion for each rule that is still waiting to fire, so that no test passes without its fault. A rule that
+ * was removed before it fired must not fail the test.
  * @param {Step[]} steps
+ * @returns {Step[]}
  */
-function snippets(name, steps) {
-  const origins = steps.map(({fields}) => 'rule' in fields ? steps.find(one => one.addedRule === fields.rule) : undefined);
-  const lines = steps.map((step, i) => {
-    const variable = origins.includes(step) ? `rule${step.addedRule}` : undefined;
-    return name === 'curl' ? curlLine(step, variable, origins[i]) : programLine(languages[name], step, variable, origins[i]);
+function withUnfiredRules(steps) {
+  /** @param {(step: Step) => boolean} test */
+  const rulesOf = test => new Set(steps.filter(test).map(step => step.fields.rule));
+  const fired = rulesOf(step => step.kind === 'fired' || step.kind === 'held');
+  const removed = rulesOf(step => step.command === 'remove_rule');
+  /** @param {Step} step */
+  const isUnfired = ({addedRule, fields}) => addedRule !== undefined && !fired.has(addedRule) && !fields.may_stay_unused;
+  /** @param {Step} step */
+  const hasCount = step => ['once', 'times', 'nth', 'answers'].some(name => name in step.fields);
+  /** @type {Step[]} */
+  const assertions = steps.filter(step => isUnfired(step) && !removed.has(step.addedRule)).map(({id, addedRule}) =>
+      ({id: -id, kind: 'fired', command: 'wait_for_rule', fields: {rule: addedRule}}));
+  return [...steps.map(step => isUnfired(step) && removed.has(step.addedRule) && hasCount(step) ?
+      {...step, fields: {...step.fields, may_stay_unused: true}} : step), ...assertions];
+}
+
+/**
+ * A rule gets a variable only if a later line uses it, because Go rejects unused ones.
+ * @param {Step[]} steps
+ * @returns {Context[]}
+ */
+function contextsOf(steps) {
+  const origins = new Map(steps.filter(step => step.addedRule !== undefined).map(step => [/** @type {unknown} */ (step.addedRule), step]));
+  const named = new Set(steps.map(step => step.fields.rule));
+  const started = new Map(steps.filter(step => step.isBackground).map((step, i) => [step.id, {variable: `call${i + 1}`, failure: step.failure}]));
+  return steps.map((step, i) => {
+    const origin = origins.get(step.fields.rule);
+    if (step.kind === 'join') return started.get(step.call ?? 0) ?? {};
+    if (step.isBackground) return {...started.get(step.id), origin, isStarted: true, needsPause: steps[i + 1]?.kind !== 'held'};
+    const isNamed = step.addedRule !== undefined && named.has(step.addedRule);
+    return {origin, failure: step.failure, variable: isNamed ? `rule${step.addedRule}` : undefined};
   });
-  const outsideStrings = lines.join('\n').replace(/"(?:[^"\\]|\\.)*"/g, '""');
+}
+
+/**
+ * @param {Step} step
+ * @param {Context} context
+ */
+function remarkOn({id, kind, fields}, {origin}) {
+  if (kind === 'idle') return 'This time passed without a click.';
+  if (id < 0) return `Rule ${fields.rule} has not fired on the page. Your code must fire it before this line.`;
+  return 'rule' in fields && !origin ? `Rule ${fields.rule} was not added on this page.` : '';
+}
+
+/**
+ * Returns the imports, and a text for each step that is shown and for each assertion at the end.
+ * @param {string} name A key of `languages`, or "curl".
+ * @param {Step[]} all
+ * @param {boolean} isCut Whether earlier steps are missing.
+ */
+function snippets(name, all, isCut) {
+  const visible = all.filter(step => !step.isHidden);
+  const ids = new Set(visible.map(step => step.id));
+  const steps = withUnfiredRules(visible.filter(step => step.call === undefined || ids.has(step.call)));
+  const contexts = contextsOf(steps);
+  const lines = steps.map((step, i) => {
+    const remarks = [i === 0 && isCut ? 'Earlier steps are left out.' : '', remarkOn(step, contexts[i])].filter(Boolean);
+    const code = name === 'curl' ? curlLine(step, contexts[i]) : programLine(name, step, contexts[i]);
+    return {step, text: [...remarks.map(remark => `${statements[name]?.comment ?? '#'} ${remark}`), code].join('\n')};
+  });
+  const outsideStrings = lines.map(line => line.text).join('\n').replace(/"(?:[^"\\]|\\.)*"/g, '""');
   const imports = (languages[name]?.imports ?? []).filter(([use]) => use.test(outsideStrings)).map(([, line]) => line);
   return {imports, lines};
 }

@@ -1,5 +1,9 @@
 // The storage panel shows the activation barrier, the stores and the stream of one partition. Sizing the stores takes
-// time, so the panel is loaded on request instead of with every overview.
+// time, so the panel is loaded only once somebody has asked for it, and less often than the overview.
+
+const storagePauseMs = 2000;
+/** @type { {topic: string, partition: number, readAt: number} | undefined} */
+let shownStorage;
 
 /**
  * @param {string} name
@@ -32,22 +36,27 @@ async function streamLines(topic, partition) {
 }
 
 async function showStorage() {
+  const asked = shownStorage;
+  if (!asked || performance.now() - asked.readAt < storagePauseMs) return;
+  asked.readAt = performance.now();
+  let lines;
   try {
     /** @type { {activation: string, obstacle: string, stores: Parameters<typeof storeLine>[0][],
      *          not_ready: {broker: number, step: string, reason: string}[]}} */
     const storage = await runCommand('get_storage');
-    const topic = byId('storage-topic').value;
-    byId('storage').replaceChildren(
+    lines = [
         storageLine('activation', `${storage.activation} ${storage.obstacle}`),
         ...storage.not_ready.map(broker => storageLine(`broker ${broker.broker}`, `${broker.step} ${broker.reason}`)),
         ...storage.stores.map(storeLine),
-        ...(topic ? await streamLines(topic, Number(byId('storage-partition').value)) : []));
+        ...(asked.topic ? await streamLines(asked.topic, asked.partition) : [])];
   } catch (error) {
-    complain(/** @type {Error} */ (error).message);
+    lines = [make('li.bad', {}, /** @type {Error} */ (error).message)];
   }
+  if (asked === shownStorage) byId('storage').replaceChildren(...lines);
 }
 
 byId('storage-form').addEventListener('submit', event => {
   event.preventDefault();
-  showStorage();
+  shownStorage = {topic: byId('storage-topic').value, partition: Number(byId('storage-partition').value), readAt: -Infinity};
+  showStorage().then(() => reveal(byId('storage')));
 });

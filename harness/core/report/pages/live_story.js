@@ -1,4 +1,4 @@
-// What happens in the running cluster, its time, and the look at it again and again.
+// What happens in the running cluster, and the look at it again and again.
 
 // --- what happens ---
 
@@ -30,8 +30,10 @@ function surplus(items, most) {
   return earlier.filter(item => !kept.has(item));
 }
 
+const lastEventId = () => [...events.keys()].reduce((last, id) => Math.max(last, id), 0);
+
 function showEvents(fresh) {
-  const list = $('events').firstElementChild;
+  const list = $('events').lastElementChild;
   for (const event of fresh) {
     events.get(event.id)?.line?.remove();
     const entry = {event, line: null};
@@ -43,15 +45,18 @@ function showEvents(fresh) {
       after = after.previousElementSibling;
     after ? after.after(entry.line) : list.prepend(entry.line);
   }
-  if (follows) for (const line of surplus([...list.children], mostEvents)) line.remove();
+  const unshown = follows ? surplus([...list.children], mostEvents) : [];
+  for (const line of unshown) line.remove();
   for (const {event, line} of surplus([...events.values()], 5000)) {
     line?.remove();
     events.delete(event.id);
   }
+  if (unshown.length || (events.size < lastEventId() && !$('important').checked)) $('events-cut').hidden = false;
   if (follows && fresh.length) $('events').scrollTop = $('events').scrollHeight;
 }
 function showAllEvents() {
-  $('events').firstElementChild.replaceChildren();
+  $('events').lastElementChild.replaceChildren();
+  $('events-cut').hidden = true;
   const all = [...events.values()].map(entry => entry.event);
   events.clear();
   showEvents(all);
@@ -68,20 +73,12 @@ $('search').addEventListener('input', showAllEvents);
 $('important').addEventListener('change', showAllEvents);
 $('routine').addEventListener('change', showAllEvents);
 
-// --- time, code, and the round ---
+// --- the header, and the round ---
 
-async function skip(ms) {
-  $('stop-jump').hidden = false;
-  try {
-    await act('advance', {ms});
-  } finally {
-    $('stop-jump').hidden = true;
-  }
-}
-for (const one of document.querySelectorAll('[data-skip]')) one.addEventListener('click', () => skip(Number(one.dataset.skip)));
-$('stop-jump').addEventListener('click', () => runCommand('end_advance').catch(() => {}));
-
-function showState() {
+// Returns what is broken, and what is merely disturbed.
+function statusParts() {
+  if (isGone) return [['no response'], []];
+  if (!state) return [[], ['connecting']];
   const down = state.brokers.filter(broker => broker.status !== 'running').length;
   const {lost_acknowledged: lost, dropped_losses: unlisted} = state.counts;
   const cuts = cutsOf(state.links).length;
@@ -90,6 +87,11 @@ function showState() {
   const faults = [state.diagnosis.length && !harm.length && 'see the diagnosis',
                   down && `${counted(down, 'broker')} not running`, cuts && `${counted(cuts, 'link')} cut`,
                   !state.settled && 'not settled'].filter(Boolean);
+  return [harm, faults];
+}
+
+function showStatusLine() {
+  const [harm, faults] = statusParts();
   const line = $('state');
   line.className = harm.length ? 'broken' : faults.length ? 'waits' : '';
   const sentence = [...harm, ...faults].join(' · ') || 'settled';
@@ -98,7 +100,12 @@ function showState() {
     const alarm = harm.join(' · ');
     line.replaceChildren(make('span', {}, make('b.bad', {}, alarm), sentence.slice(alarm.length)));
   }
-  $('now').textContent = clock((state.time_ns - state.start_ns) / 1e6);
+}
+
+function showState() {
+  showStatusLine();
+  $('now').textContent = clock(virtualMs(state));
+  $('events').style.setProperty('--time', `${$('now').textContent.length}ch`);
   $('clock').textContent = {frozen: 'frozen', flow: 'flows'}[state.clock] || '';
   suggest('topic', state.topics.map(topic => topic.name).filter(name => !name.startsWith('__')).slice(0, 500));
   suggest('group', state.groups.map(group => group.group));
@@ -111,18 +118,25 @@ function forgetCluster() {
   accessOffset = -1;
   events.clear();
   showAllEvents();
-  clearCode();
+  script = newScript();
+  showCode();
 }
 
 async function lookOnce() {
   if (!pointList) await readDefinitions().then(buildRuleForm).then(showCode);
-  const answer = await call('GET', `/v1/overview?after=${change}`);
+  const answer = await call('GET', `/v1/overview?after=${change}`, undefined, longestLookMs);
   if (state && (startedNs !== answer.start_ns || answer.time_ns < state.time_ns || answer.change < change))
     return host ? forgetCluster() : location.reload();  // another cluster
   startedNs = answer.start_ns;
   const isFirstLook = !state;
   state = answer;
   change = answer.change;
+  if (isFirstLook) {
+    restoreScript(state);
+    showRuleReach();
+  }
+  followCluster(state);
+  showCode();
   readPartitions();
   showState();
   showDiagnosis(isFirstLook);
@@ -132,7 +146,21 @@ async function lookOnce() {
   showDeliveries();
   showRegistry();
   showEvents(answer.events);
-  await Promise.all([showReplicas(partitions.find(one => one.key === chosen)), showShares(), showAccess(state.quorum.high_watermark)]);
+  showDetails();
+}
+
+// These queries wait out a failover, so no look waits for them. They take turns, to leave the connections to the clicks.
+let detailRounds = 0;
+async function showDetails() {
+  if (detailRounds++ > 0) return;
+  while (detailRounds > 0) {
+    detailRounds = 1;
+    for (const show of [() => showAccess(state.quorum.high_watermark), () => showReplicas(chosenPartition()), showEntryFormat,
+                        showShares, showStorage]) {
+      if (state) await show().catch(() => {});  // The check of its health reports a cluster that is gone.
+    }
+    detailRounds--;
+  }
 }
 
 // One look at a time, so that an older response never replaces a newer one.
@@ -148,14 +176,13 @@ async function round() {
   let pause = 400;
   try {
     if (!document.hidden) await look();
-    document.body.classList.remove('gone');
-    if (!$('trouble').hidden && $('trouble').textContent.startsWith('The cluster does not')) complain('');
     if (state && rounds++ > 0) pause = Math.min(longestPause, Math.max(pause, 8 * (performance.now() - began)));
   } catch (error) {
-    complain(`The cluster does not respond: ${error.message}`);
+    setTimeout(() => isGone || complain(`The page cannot follow the cluster: ${error.message}`), 2 * healthPauseMs);
     pause = 2000;
   }
   setTimeout(round, pause);
 }
 document.addEventListener('visibilitychange', () => !document.hidden && state && look().catch(() => {}));
 round();
+checkHealth();

@@ -7,10 +7,10 @@ function showTip(pointer, {lane, place, number}, scale) {
   tip.hidden = true;
   if (lane?.kind === 'partition' && place !== undefined) {
     const point = lane.points[countUpTo(lane.places, one => one, place) - 1];
-    if (!point) return;
+    if (!point || point[2] < 0) return;
     const [, leader, epoch, start, leo, hw, lso] = point;
     tip.replaceChildren(lane.name, make('br'), `leader ${leader < 0 ? 'none' : leader}, epoch ${epoch}`, make('br'),
-        `start ${start}, LSO ${lso}, HW ${hw}, LEO ${leo}`, make('br'), make('span.quiet', {}, time));
+        leo < 0 ? 'no broker serves its log' : `start ${start}, LSO ${lso}, HW ${hw}, LEO ${leo}`, make('br'), make('span.quiet', {}, time));
   } else if (number >= 0) {
     const event = run.events[number];
     tip.replaceChildren(textOf(event).filter(Boolean).join(' · '), make('br'), make('span.quiet', {}, clock(event[AT] / 1000)));
@@ -48,7 +48,7 @@ function listenToMoves({labels, scale, inSight, placeAt, eventNear, see, zoom, m
   });
   canvas.addEventListener('pointerup', event => {
     const {number} = eventNear(event);
-    if (drag && !drag.moved && number >= 0) choose(number, true);
+    if (drag && !drag.moved && number >= 0) openEvent(number, true);
     drag = null;
   });
   canvas.addEventListener('pointercancel', () => { drag = null; });

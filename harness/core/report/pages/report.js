@@ -56,7 +56,7 @@ function showList() {
   const count = Math.min(listed.length - first, Math.ceil(list.clientHeight / rowHeight) + 7);
   while (rows.length < count) {
     const row = make('div.event', {role: 'option'}, make('time'), make('span.who'), make('span.result'), make('span.what'));
-    row.onclick = () => choose(row.number);
+    row.onclick = () => openEvent(row.number);
     rows.push(row);
     $('depth').append(row);
   }
@@ -125,6 +125,12 @@ function choose(number, scroll = false) {
   timeline.show(number);
 }
 
+// What a click opens must come into the window, which the page may not fit.
+function openEvent(number, scroll = false) {
+  choose(number, scroll);
+  $('details').scrollIntoView({block: 'nearest'});
+}
+
 $('events').addEventListener('scroll', showList, {passive: true});
 $('events').addEventListener('keydown', event => {
   const steps = {ArrowDown: 1, ArrowUp: -1, PageDown: 15, PageUp: -15, Home: -Infinity, End: Infinity};
@@ -154,12 +160,12 @@ $('search').addEventListener('input', search);
 $('search').addEventListener('keydown', event => {
   if (event.key !== 'Enter' || !listed.length) return;
   const next = listed.find(number => number > chosen);
-  choose(next === undefined ? listed[0] : next, true);
+  openEvent(next === undefined ? listed[0] : next, true);
 });
 
 $('lost').addEventListener('click', () => {
   const losses = [...run.events.keys()].filter(number => lossOf(run.events[number]));
-  if (losses.length) choose(losses.find(number => number > chosen) ?? losses[0], true);
+  if (losses.length) openEvent(losses.find(number => number > chosen) ?? losses[0], true);
 });
 
 // Without a time, the fault is the first action of a rule.
@@ -187,6 +193,7 @@ addEventListener('DOMContentLoaded', async () => {
   $('diagnosis').hidden = !run.diagnosis.length;
   $('deliveries').lastChild.replaceChildren(...run.deliveries.map(text => make('li', {}, text)));
   $('deliveries').hidden = !run.deliveries.length;
+  $('events').style.setProperty('--time', `${clock(end / 1000).length}ch`);
   chooseListed();
   timeline.begin();
   showList();

@@ -23,16 +23,9 @@ function brokerMark(id) {
 const grouped = value => String(value).replace(/\B(?=(\d{3})+$)/g, '\u2009');
 const counted = (count, noun) => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-// 83204.5 ms as "1:23.204", as clocks write it.
+// 83204.5 ms as "83.204 s". The diagnosis and the timeline of a failed test count in seconds too.
 function clock(ms, digits = 3) {
-  const whole = Math.max(0, Math.floor(ms));
-  const two = number => String(number).padStart(2, '0');
-  const hours = Math.floor(whole / 3600000);
-  const minutes = Math.floor(whole / 60000) % 60;
-  const seconds = Math.floor(whole / 1000) % 60;
-  const part = digits ? '.' + String(whole % 1000).padStart(3, '0').slice(0, digits) : '';
-  const days = hours >= 48 ? `${Math.floor(hours / 24)} d ` : '';
-  return `${days}${hours ? two(days ? hours % 24 : hours) + ':' : ''}${hours ? two(minutes) : minutes}:${two(seconds)}${part}`;
+  return `${(Math.floor(Math.max(0, ms) * 10 ** (digits - 3) + 1e-6) / 10 ** digits).toFixed(digits)} s`;
 }
 function duration(ms) {
   if (ms < 1) return `${Math.round(ms * 1000)} µs`;

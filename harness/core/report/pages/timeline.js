@@ -60,7 +60,7 @@ const timeline = (() => {
       if (kind === 'broker' && event[FLAGS] & FAILED) downs.push(places[number]);
     });
     const partitions = run.partitions.map(partition => ({group: 6, name: partition.name, kind: 'partition', height: 40, events: [], failed: [], longest: 0,
-        points: partition.points, places: Float64Array.from(partition.points, point => scale.placeOf(point[0])), most: Math.max(1, ...partition.points.map(point => point[4]))}));
+        points: partition.points, places: Float64Array.from(partition.points, point => scale.placeOf(point[0])), most: partition.points.reduce((most, point) => Math.max(most, point[4]), 1)}));
     for (const number of losses) {
       const name = lossOf(run.events[number])[1];
       const mine = partitions.find(one => one.name === name) ?? lane(5, name, 'marks');  // Internal topics are not sampled.
@@ -214,7 +214,8 @@ const timeline = (() => {
     }
   }
 
-  // Colour says who leads, the curve how far the log has grown; what is not readable yet is amber.
+  // Colour says who leads, the curve how far the log has grown; what is not readable yet is amber, and a time
+  // without a working leader is red.
   function drawPartition(pen, lane, top) {
     const {points, places: at, most, height} = lane;
     const bottom = top + height - 4;
@@ -223,15 +224,15 @@ const timeline = (() => {
     for (let i = Math.max(0, countUpTo(at, place => place, from) - 1); i < points.length && at[i] <= to;) {
       const leader = points[i][1];
       let next = i + 1;
-      while (next < points.length && points[next][1] === leader && at[next] - at[i] < pixel) ++next;
-      const [, , , , leo, , lso] = points[next - 1];
+      while (next < points.length && points[next][1] === leader && (points[next][4] < 0) === (points[i][4] < 0) && at[next] - at[i] < pixel) ++next;
+      const [, , epoch, , leo, , lso] = points[next - 1];
       const left = Math.max(labels, Math.round(x(at[i])));
       const right = Math.round(Math.min(width, x(next < points.length ? at[next] : length)));
       i = next;
-      if (right <= labels) continue;
+      if (right <= labels || epoch < 0) continue;  // A deleted topic has no epoch.
       const span = Math.max(1, right - left);
-      pen.fillStyle = ofBroker(leader);
-      pen.globalAlpha = leader < 0 ? 0.3 : 0.1;
+      pen.fillStyle = leo < 0 ? colours.bad : ofBroker(leader);
+      pen.globalAlpha = leo < 0 ? 0.3 : 0.1;
       pen.fillRect(left, top + 3, span, height - 7);
       pen.globalAlpha = 0.3;
       pen.fillStyle = colours.warn;
@@ -301,10 +302,11 @@ const timeline = (() => {
         pen.moveTo(at, axis);
         pen.lineTo(at, height);
         pen.stroke();
-        if (at < free || at > width - 50 || folds.some(fold => fold > at && fold < at + 70)) continue;
-        const digits = step < 1e3 ? ` +${Math.round(time % 1e3)}` : '';
-        pen.fillText(clock(time / 1000, step >= 1e6 ? 0 : 3) + digits, at + 4, 13);
-        free = at + 76;
+        const label = clock(time / 1000, step >= 1e6 ? 0 : step >= 1e3 ? 3 : 6);
+        const right = at + pen.measureText(label).width + 8;
+        if (at < free || right > width || folds.some(fold => fold > at && fold < right)) continue;
+        pen.fillText(label, at + 4, 13);
+        free = right + 8;
       }
     }
   }
