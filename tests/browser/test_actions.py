@@ -70,6 +70,38 @@ class CopiedCode(ActionCase):
         self.click("#node-actions button", "Resume")
         self.assertEqual([(one.kind, one.broker) for one in self.run_copy().incidents], [("leader_change", 2)])
 
+    def test_time_counts_once_a_transaction_has_timed_out(self):
+        tank = self.start(rate=5)
+        self.add_rule("append.admitted", "hold", once=True, topic="orders")
+        self.page.click("#chosen button", "Write a record")
+        shows(self.page, "#rules", "Release")
+        tank.create_topic("bills")
+        producer = {"transactional_id": "shop", "transaction_timeout_ms": 3000}
+        tank.api.add_client(name="shop", kafka_producer=producer)
+        tank.api.begin_transaction(client="shop")
+        tank.api.send(client="shop", topic="bills", value=["tea"])
+        tank.wait(30, transaction="shop", state="CompleteAbort")
+        self.click("#rules button", "Release")
+        self.page.click("#languages button", "Python")
+        self.assertGreater(sum(map(float, re.findall(r"advance\((.*)\)", pasting.copy(self.page)))), 3)
+
+    def test_it_has_a_reset_from_outside(self):
+        tank = self.start()
+        self.click("#chosen button", "Write a record")
+        self.add_rule("kafka.produce.appended", "close")
+        self.click("#node-actions button", "Crash")
+        tank.reset()
+        shows(self.page, "#lines", "eset")
+        self.click("#chosen button", "Write a record")
+        outcome = self.run_copy()
+        self.assertEqual((outcome.incidents, len(outcome.records)), ([], 1))
+
+    def test_it_says_that_a_client_has_fired_a_rule(self):
+        tank = self.start()
+        self.add_rule("append.admitted", "observe")
+        tank.write("orders", "tea")
+        shows(self.page, "#lines", "No click has fired rule 1")
+
     def test_the_copy_has_its_imports(self):
         self.start()
         self.click("#chosen button", "Write a record")
@@ -124,6 +156,19 @@ class Clock(ActionCase):
         for text in texts:
             self.assertEqual([float(seconds) for seconds in re.findall(r"skips ([\d.]+) s", text)], [passed], text)
 
+    def test_a_skip_can_be_stopped_after_a_reload(self):
+        tank = self.start(clock="frozen")
+        began_ns = tank.api.get_status().time_ns
+        self.page.click("#languages button", "Python")
+        self.page.run("void skip(3_000_000_000)")
+        while tank.api.get_status().time_ns < began_ns + 20e9:
+            time.sleep(0.01)
+        self.page.open(tank.control)
+        self.page.eventually("state && !document.querySelector('#stop-jump').hidden", 10)
+        self.click("#stop-jump")
+        passed = (tank.api.get_status().time_ns - began_ns) // 1_000_000 / 1000
+        self.assertAlmostEqual(float(re.fullmatch(r"wavetank.advance\((.*)\)", pasting.copy(self.page))[1]), passed, 2)
+
     def test_skip_takes_any_duration(self):
         tank = self.start(clock="frozen")
         self.page.click("#languages button", "Python")
@@ -167,6 +212,13 @@ class Health(ActionCase):
         shows(self.page, "#trouble", "3 calls are still waiting")
         self.click("#rules button", "Remove")
         self.assertEqual(len(tank.records("orders")), 3)
+
+    def test_waiting_moves_leave_a_connection_for_the_resumption(self):
+        tank = self.start(clock="frozen")
+        tank.api.pause_controller()
+        self.page.run("for (let i = 0; i < 7; ++i) act('move_leader', {topic: 'orders', partition: 0, to: 2})")
+        shows(self.page, "#trouble", "3 calls are still waiting")
+        self.assertFalse(self.page.run("isGone"))
 
 
 class Accidents(ActionCase):
@@ -231,7 +283,7 @@ class Rules(ActionCase):
 
     def test_that_note_is_true_of_every_point(self):
         for options in ({"arguments": ["--bookies", "3", "--storage-profile", "BOOKKEEPER_WAL_ONLY"]}, {},
-                        {"log_kind": "replicated", "settings": {"log.flush.interval.messages": 1}}):
+                        {"log_kind": "replicated"}):
             tank = self.start(clock="frozen", **options)
             for point in tank.api.get_points().points:
                 try:

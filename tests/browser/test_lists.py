@@ -103,6 +103,22 @@ class OtherLists(cases.PageCase):
         shows(self.page, "#deliveries", "received")
         self.assertIn("received offsets 0 and 3; has not committed offsets 0 and 3", self.page.text("#deliveries"))
 
+    def test_deliveries_claim_no_marker_and_no_deleted_record(self):
+        tank = self.start()
+        for name, values in (("first", "a"), ("second", "bcd"), ("third", "e")):
+            begin(tank, name, *values)
+            if name == "second":
+                abort(tank, name)
+            else:
+                tank.api.commit_transaction(client=name)
+        tank.records("orders")
+        consumer = {"group": "audit", "topics": ["orders"], "isolation": "read_committed"}
+        tank.api.add_client(name="auditor", kafka_consumer=consumer)
+        self.assertEqual([record.offset for record in tank.api.poll(client="auditor", count=2).records], [0, 6])
+        shows(self.page, "#deliveries", "received offsets 0 and 6;")
+        tank.clear("orders")
+        shows(self.page, "#deliveries", "received the committed records among")
+
     def test_the_storage_follows_a_write(self):
         tank = self.start()
         self.page.fill("#storage-topic", "orders")

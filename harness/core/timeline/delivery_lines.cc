@@ -112,11 +112,13 @@ std::optional<News> news_of(const account::Reading& reading, TimeNs now_ns) {
 }
 
 // Returns the stretches of aborted records and their markers, or nothing if they are not all in memory.
+// Markers at the end count too.
 std::optional<account::Ranges> aborted_stretches(const broker::Partition& log, account::Range offsets) {
   constexpr int kMostEntries = 10'000;
   account::Ranges stretches;
-  std::int64_t at = std::max(offsets.first, log.log_start_offset());
-  if (at >= offsets.end || log.transactions().aborted(at, offsets.end).empty()) return stretches;
+  std::int64_t at = offsets.first;
+  if (at < log.log_start_offset()) return std::nullopt;
+  if (log.transactions().aborted(at, offsets.end).empty()) return stretches;
   std::int64_t records_end = at;
   bool has_aborted = false;
   for (int entries = 0; at < offsets.end; ++entries) {
@@ -127,7 +129,7 @@ std::optional<account::Ranges> aborted_stretches(const broker::Partition& log, a
       has_aborted = broker::is_hidden(log, *header, broker::TransactionKind::kafka);
       if (!has_aborted) records_end = at;
     }
-    if (has_aborted) account::append(stretches, {records_end, at});
+    if (has_aborted || (header->control && at >= offsets.end)) account::append(stretches, {records_end, at});
   }
   return stretches;
 }

@@ -176,6 +176,7 @@ cluster::json::array describe_events(const EventList& events, TimeNs start_ns, s
     if (event.failed) item["failed"] = true;
     if (is_important(event)) item["important"] = true;
     if (event.routine) item["routine"] = true;
+    if (event.resets) item["resets"] = true;
     if (event.times > 1) {
       item["times"] = event.times;
       item["last_ms"] = in_ms(event.last_ns - start_ns);

@@ -48,6 +48,7 @@ struct TimelineEvent {
   bool rare = false;             // It is important, although it is no failure and its kind is frequent.
   bool by_response = false;      // It is listed at its response, because nobody cares when a long poll began.
   bool client_had_left = false;  // The broker had its response only then, so the client never got it.
+  bool resets = false;           // The command has reset the cluster.
   std::uint64_t times = 1;       // Equal events are counted in one, which then lasts until `last_ns`.
   TimeNs last_ns = 0;
   std::string request;  // Both are JSON, and only kept with TimelineOptions::in_full.

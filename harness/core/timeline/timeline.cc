@@ -197,8 +197,10 @@ void Timeline::on_executed(std::string_view response) {
   if (cluster_.controls().requests.on() && !follows_requests_) follow_requests();
   if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
   if (command_event_ == 0) return;
-  if (!failed && has_trait(cluster::Fields(command).text("do", ""), Trait::resets) && diagnosis_)
-    diagnosis_->forget();
+  if (!failed && has_trait(cluster::Fields(command).text("do", ""), Trait::resets)) {
+    if (diagnosis_) diagnosis_->forget();
+    if (TimelineEvent* const event = events_.change(command_event_)) event->resets = true;
+  }
   // A response that is too long to be parsed here has too much in it for a line of the timeline.
   const StatusOr<cluster::json::object> fields = cluster::parse_object(response);
   if (!fields.ok()) return;

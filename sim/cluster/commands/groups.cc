@@ -9,7 +9,6 @@
 namespace wt::cluster::commands {
 namespace {
 
-// Returns the client id of the member to which the partition is assigned.
 // The client id of the first member that holds each partition.
 using PartitionOwners = std::map<std::pair<std::string_view, std::int32_t>, std::string_view>;
 

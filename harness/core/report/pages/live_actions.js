@@ -2,6 +2,8 @@
 
 // A browser has six connections to a host, and the call that releases the others needs one.
 const mostWaitingCalls = 3;
+// A fault can make these wait.
+const waitingCommands = /_records$|_leader$|^(crash|stop|restart)_broker$|^(abort_transaction|expire_member)$/;
 const quickCallMs = 1000;
 // With another error, the cluster itself has ended.
 const repeatableErrors = ['unavailable', 'timed_out', 'invalid_argument', 'not_found', 'already_exists'];
@@ -13,7 +15,8 @@ function obstacleTo(command) {
   const waiting = pendingCalls();
   if (isGone) return 'The cluster does not respond.';
   if (waiting.some(step => step.command === 'advance')) return 'The clock is still skipping. Wait for it, or stop the jump.';
-  if (waiting.length >= mostWaitingCalls && command.endsWith('_records'))
+  // A restart may be what the others wait for.
+  if (waiting.length >= mostWaitingCalls + Number(command === 'restart_broker') && waitingCommands.test(command))
     return `${waiting.length} calls are still waiting. End the fault that holds them first.`;
   return '';
 }
@@ -21,14 +24,9 @@ function obstacleTo(command) {
 /**
  * @param {Step} step
  * @param {CommandError | undefined} error
- * @param {number} lastEvent The id of the last event before the call.
  */
-function noteOutcome(step, error, lastEvent) {
-  if (step.command === 'advance' && error?.code === 'interrupted') {
-    step.fields.ms = skippedSince(lastEvent);
-    if (!step.fields.ms) dropCall(step);
-    return endCall(step, undefined, state);
-  }
+function noteOutcome(step, error) {
+  if (step.command === 'advance' && error?.code === 'interrupted') return endStoppedSkip(step);
   // These two fail only for a mistake in their form.
   if (error && (['add_rule', 'advance'].includes(step.command) || !repeatableErrors.includes(error.code))) dropCall(step);
   endCall(step, error?.code, state);
@@ -44,8 +42,7 @@ async function runCall(command, fields, more, endTurn) {
   // What has happened by itself until now must not pass for the effect of this call.
   const obstacle = obstacleTo(command) || await look().then(() => '', error => error.message);
   if (obstacle || !state) return complain(obstacle);
-  const lastEvent = lastEventId();
-  const step = beginCall(command, fields, more, state);
+  const step = beginCall(command, fields, {...more, lastEvent: lastEventId()}, state);
   showCode();
   setTimeout(endTurn, quickCallMs);
   let response, error;
@@ -56,7 +53,7 @@ async function runCall(command, fields, more, endTurn) {
     error = /** @type {CommandError} */ (thrown);
   }
   await look().catch(() => {});  // The check of its health reports a cluster that is gone.
-  if (state) noteOutcome(step, error, lastEvent);
+  if (state) noteOutcome(step, error);
   showCode();
   complain(error?.code === 'interrupted' ? '' : error?.message ?? response.warning ?? '');
   return response;

@@ -21,23 +21,48 @@ function parseDuration(text) {
 
 /**
  * Returns how far a stopped advance has come, from the timeline's events for its beginning and its end.
- * @param {number} lastEvent The id of the last event before it.
+ * @param {Step} step
  */
-function skippedSince(lastEvent) {
+function skippedBy({lastEvent = 0}) {
   const times = [...events.values()].map(entry => entry.event).filter(event => event.id > lastEvent && event.kind === 'time')
       .map(event => event.ms);
   return times.length ? Math.floor(Math.max(...times) - Math.min(...times)) : 0;
 }
 
+/** @param {Step} step */
+function endStoppedSkip(step) {
+  step.fields.ms = skippedBy(step);
+  if (!step.fields.ms) dropCall(step);
+  endCall(step, undefined, state);
+}
+
+const orphanedSkip = () => pendingCalls().find(step => step.isOrphan);
+
+function showSkips() {
+  const orphan = orphanedSkip();
+  if (orphan && virtualMs(state) >= (orphan.startMs ?? 0) + Number(orphan.fields.ms)) endCall(orphan, undefined, state);
+  else if (orphan && skippedBy(orphan) > 0) endStoppedSkip(orphan);
+  byId('stop-jump').hidden = runningSkips === 0 && !orphanedSkip();
+}
+
 /** @param {number} ms */
 async function skip(ms) {
   runningSkips++;
-  byId('stop-jump').hidden = false;
+  showSkips();
   try {
     await act('advance', {ms});
   } finally {
-    byId('stop-jump').hidden = --runningSkips === 0;
+    runningSkips--;
+    showSkips();
   }
+}
+
+async function stopSkip() {
+  await runCommand('end_advance').catch(() => {});
+  await look().catch(() => {});
+  // The reload may have kept its request from the cluster.
+  const orphan = orphanedSkip();
+  if (orphan) endStoppedSkip(orphan);
 }
 
 for (const one of document.querySelectorAll('[data-skip]'))
@@ -47,4 +72,4 @@ byId('skip').addEventListener('submit', event => {
   const ms = parseDuration(byId('skip-time').value);
   if (ms >= 1) skip(ms); else complain('Give a duration of at least 1 ms, such as 90 s, 10 min or 2 h.');
 });
-byId('stop-jump').addEventListener('click', () => runCommand('end_advance').catch(() => {}));
+byId('stop-jump').addEventListener('click', stopSkip);

@@ -3,7 +3,7 @@
 // Whether a write goes to objects or to ledgers depends on its topic's storage profile.
 const writtenPoints = {
   shared: /^(append\.(?!recovery)|broker\.derived\.before|objects\.put|metadata\.cas|ledgers\.add)/,
-  replicated: /^(broker\.derived\.before|disk\.|replica\.(fetch|appended|hw))/,
+  replicated: /^(broker\.derived\.before|disk\.write|replica\.(fetch|appended|hw))/,
 };
 const clientFilters = ['client_id', 'group', 'transactional_id', 'connection', 'api', 'api_key', 'command'];
 
@@ -18,6 +18,7 @@ function whyWriteMisses(rule, view) {
   const miss = '“Write a record” does not fire this rule';
   if (/^(kafka|pulsar|registry|group|txn|share)\./.test(point) || clientFilters.some(name => name in rule))
     return `${miss}, because it uses no client.`;
+  if (point === 'disk.flush') return `${miss}, unless its topic has flush.messages=1.`;
   return writtenPoints[view.log_kind === 'shared' ? 'shared' : 'replicated'].test(point) ? '' : `${miss}, because it does not pass this point.`;
 }
 

@@ -14,6 +14,7 @@
 const shortMethods = {
   crash_broker: 'crash', stop_broker: 'stop', restart_broker: 'restart', pause_broker: 'pause', resume_broker: 'resume',
   crash_leader: 'crash_leader', move_leader: 'move_leader', expire_member: 'expire', abort_transaction: 'abort',
+  reset: 'reset',
 };
 const builderMethods = ['topic', 'partition', 'client_id', 'group', 'transactional_id', 'broker', 'api', 'command', 'once',
                         'times', 'nth', 'skip', 'every', 'probability', 'restart', 'may_stay_unused'];
@@ -176,8 +177,9 @@ function contextsOf(steps) {
  * @param {Step} step
  * @param {Context} context
  */
-function remarkOn({id, kind, fields}, {origin}) {
-  if (kind === 'idle') return 'This time passed without a click.';
+function remarkOn({id, kind, fields, isByOthers}, {origin}) {
+  if (kind === 'idle') return `This time passed without a click. It is up to ${timerSpreadMs / 1000} s longer here, for timers with another phase.`;
+  if (isByOthers) return `No click has fired rule ${fields.rule}. If a client did, run that client before this line.`;
   if (id < 0) return `Rule ${fields.rule} has not fired on the page. Your code must fire it before this line.`;
   return 'rule' in fields && !origin ? `Rule ${fields.rule} was not added on this page.` : '';
 }

@@ -14,6 +14,9 @@
  * @property {number} [call] The id of the step that a join ends.
  * @property {number} [count] How many the rule of a held step holds.
  * @property {number} [startMs] The virtual time at which a call began.
+ * @property {number} [lastEvent] The id of the last event before a call.
+ * @property {boolean} [isOrphan] This advance was under way at a reload, so no response will tell of its end.
+ * @property {boolean} [isByOthers] No call of the page was under way when this rule fired.
  * @property {string} [failure] The code of a call's error.
  * @property {boolean} [isPending]
  * @property {boolean} [isBackground] Later steps do not wait for this call.
@@ -23,6 +26,7 @@
 
 /**
  * @typedef {ClusterView & {time_ns: number, start_ns: number, settled: boolean, rules: RuleState[],
+ *     events: {id: number, resets?: boolean}[], transactions: {state: string}[], groups: {state: string, members: unknown[]}[],
  *     topics: {name: string, partitions: number[][], replicas: number[][], isr: number[][]}[]}} LiveView
  */
 
@@ -40,6 +44,7 @@ const newScript = () => ({
   startNs: 0,      // of its cluster, or 0 until the saved steps are restored
   accountedMs: 0,  // The steps account for the virtual time up to here.
   course: 0,
+  lastReset: 0,    // the id of its event
   isDisturbed: false,
 });
 let script = newScript();
@@ -65,7 +70,8 @@ function restoreScript(view) {
   } catch { /* The code begins anew. */ }
   script.startNs = view.start_ns;
   // Their responses went to the page before this one.
-  for (const step of pendingCalls()) Object.assign(step, {isPending: false, isBackground: step.command !== 'advance'});
+  for (const step of pendingCalls())
+    Object.assign(step, step.command === 'advance' ? {isOrphan: true} : {isPending: false, isBackground: true});
 }
 
 /**
@@ -139,8 +145,10 @@ function leavePendingCalls(view) {
  * Returns a hash of what the timers of a disturbed cluster can change.
  * @param {LiveView} view
  */
-function courseOf({brokers, quorum, topics}) {
+function courseOf({brokers, quorum, topics, transactions, groups}) {
+  const states = [...transactions, ...groups].flatMap(one => [...one.state].map(letter => letter.charCodeAt(0)));
   const numbers = [quorum.leader, ...brokers.flatMap(({status, fenced}) => [Number(status === 'down'), Number(fenced)]),
+                   ...states, ...groups.map(group => group.members.length),
                    ...topics.flatMap(({partitions: all, isr}) => all.flatMap(([leader], i) => [leader, isr[i].length]))];
   return numbers.reduce((hash, number) => (Math.imul(hash, 16777619) + number + 2) | 0, 1);
 }
@@ -170,10 +178,21 @@ function followRule(origin, view) {
   const waiting = pendingCalls().length;
   if (rule.holding > (before?.holding ?? 0) && (waiting > 0 || !before?.holding)) {
     leavePendingCalls(view);
-    addStep('held', 'wait_for_rule', fields, {count: Math.max(1, Math.min(rule.holding, waiting))});
+    addStep('held', 'wait_for_rule', fields, {count: Math.max(1, Math.min(rule.holding, waiting)), isByOthers: !waiting});
   } else if (rule.hits > (before?.hits ?? 0) && later.every(step => step.kind === 'call')) {
-    addStep('fired', 'wait_for_rule', fields);
+    addStep('fired', 'wait_for_rule', fields, {isByOthers: !waiting});
   }
+}
+
+/**
+ * A reset by somebody else undoes the earlier steps, so the code must have it too.
+ * @param {LiveView} view
+ */
+function followResets(view) {
+  const reset = view.events.findLast(event => event.resets);
+  if (!reset || reset.id <= script.lastReset) return;
+  script.lastReset = reset.id;
+  if (script.steps.some(step => !step.isHidden)) addStep('call', 'reset', {});
 }
 
 /**
@@ -190,6 +209,7 @@ function followCluster(view) {
   script.isDisturbed = isDisturbed(view) || pendingCalls().length > 0;
   if (!script.isDisturbed) script.steps = script.steps.filter(step => step.kind !== 'idle' || !step.isHidden);
   for (const origin of script.steps.filter(step => step.addedRule !== undefined)) followRule(origin, view);
+  followResets(view);
   if (script.steps.length > mostSteps) {
     dropSteps(script.steps.length - mostSteps, view.rules);
     script.isCut = true;

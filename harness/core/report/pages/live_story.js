@@ -146,6 +146,7 @@ async function lookOnce() {
   showDeliveries();
   showRegistry();
   showEvents(answer.events);
+  showSkips();
   showDetails();
 }
 
