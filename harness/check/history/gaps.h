@@ -60,7 +60,7 @@ inline constexpr std::array<GapName, 26> kGapNames = {{
     {"disrupted", "the fault made a step fail or time out"},
     {"failed_reset", "reset could not abort a transaction whose log had lost records"},
     {"unknown_schemas", "the model of schemas did not know a schema, a setting or the order of requests"},
-    {"waived", "a forged response, a raw or late request, damage or a config explains an anomaly"},
+    {"waived", "an injected error, a raw or late request, damage or a config explains an anomaly"},
     {"intervention", "an operator, a loaded file or a policy changed what a client relied on"},
     {"unfinished", "the judge could not read the final logs"},
     {"static_leader", "a topic grew while the static leader of a group was replaced, as in Kafka"},

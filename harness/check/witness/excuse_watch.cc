@@ -145,7 +145,7 @@ void ExcuseWatch::see_fault(const FaultSite& site, const FaultDecision& fault) {
 }
 
 void ExcuseWatch::see_forgery(const FaultSite& site, const FaultDecision& fault) {
-  Excuse excuse{Gap::waived, "a rule has forged a response",
+  Excuse excuse{Gap::waived, "a rule has injected an error",
                 kinds_after_forgery(requests::traits_of(request_at(site)),
                                     site.point->protocol == FaultProtocol::pulsar)};
   std::vector<Place> places = site.names == nullptr ? std::vector<Place>() : named_places(*site.names);

@@ -29,7 +29,6 @@ struct TroubledPartition {
   TroubledPartition(const broker::PartitionIdentity& identity);
 
   std::string name() const { return topic + "-" + std::to_string(index); }
-  operator std::string() const { return name(); }
   auto operator<=>(const TroubledPartition&) const = default;
 
   std::string topic;

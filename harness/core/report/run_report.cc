@@ -195,9 +195,9 @@ std::int64_t opening_event(const std::vector<diagnosis::Trouble>& troubles,
   };
   auto found = events.end();
   if (began_ns == 0 && !troubles.empty() && !troubles.front().partitions.empty()) {
-    const std::string& partition = troubles.front().partitions.front();
+    const diagnosis::TroubledPartition& partition = troubles.front().partitions.front();
     found = std::ranges::find_if(events, [&](const TimelineEvent* event) {
-      return is_important(*event) && event->topic + "-" + std::to_string(event->partition) == partition;
+      return is_important(*event) && event->topic == partition.topic && event->partition == partition.index;
     });
   }
   if (found == events.end()) {

@@ -72,6 +72,7 @@ void TopicEvents::on_pulsar_compaction(const events::PulsarCompaction& compactio
 
 void TopicEvents::on_pulsar_transaction_change(const events::PulsarTransactionChange& change) {
   using Change = events::PulsarTransactionChange::Kind;
+  if (change.kind == Change::loaded_decision) return;
   std::string_view what = pulsar::name_of(change.status);
   if (change.kind == Change::timed_out) what = "times out";
   if (change.kind == Change::stray) what = "is unknown to its coordinator, so a topic aborts its part";

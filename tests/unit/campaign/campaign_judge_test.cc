@@ -114,7 +114,7 @@ TEST_CASE("an error that a rule has forged is a note and no failure") {
   };
   const sim::Result result = sim::Campaign().run_with(program, {});
   CHECK(check_of(result).empty());
-  CHECK_THAT(result.report(), Catch::Contains("despite history.refused-read, because a rule has forged"));
+  CHECK_THAT(result.report(), Catch::Contains("despite history.refused-read, because a rule has injected"));
 }
 
 TEST_CASE("a request to Pulsar's admin API excuses only the subscription that it has moved") {
