@@ -137,7 +137,8 @@ bool drain_subscriptions(Ending& ending) {
 
 }  // namespace
 
-// An ended consumer's open transaction may hold messages for longer than the judge waits.
+// Even without a backlog, only a consumer makes a new owner load the subscription. An ended consumer's open
+// transaction may hold messages for longer than the judge waits.
 std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std::string>& topics) {
   constexpr std::array kTypes = {"Shared", "Key_Shared",
                                  "Exclusive"};  // In the order of Subscription::Order.
@@ -146,10 +147,10 @@ std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std
     const std::vector<cluster::SubscriptionView> views = views_of(ending, subscription);
     const auto has_backlog = [](const auto& view) { return view.backlog > 0; };
     const auto is_in_use = [](const auto& view) { return !view.consumers.empty(); };
-    if (std::ranges::none_of(views, has_backlog)) continue;
+    if (views.empty()) continue;
     if (!topics.contains(subscription.topic) || subscription.transactional ||
         std::ranges::any_of(views, is_in_use)) {
-      left_out.insert(subscription.name);
+      if (std::ranges::any_of(views, has_backlog)) left_out.insert(subscription.name);
       continue;
     }
     const cluster::json::object options{{"topic", subscription.topic},

@@ -24,8 +24,8 @@ WorkloadCheck subscription_check();
 // Returns false if the leaders keep changing.
 bool let_coordinators_load(Ending& ending);
 
-// Gives a new consumer to each subscription of these topics whose consumers have left a backlog behind.
-// Returns the names of those that cannot have one.
+// Gives a new consumer to each subscription of these topics whose consumers have all ended.
+// Returns the names of those that have a backlog and cannot have one.
 std::set<std::string> replace_ended_consumers(Ending& ending, const std::set<std::string>& topics);
 
 }  // namespace wt::harness::scenario
