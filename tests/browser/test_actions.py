@@ -72,18 +72,18 @@ class CopiedCode(ActionCase):
 
     def test_time_counts_once_a_transaction_has_timed_out(self):
         tank = self.start(rate=5)
-        self.add_rule("append.admitted", "hold", once=True, topic="orders")
-        self.page.click("#chosen button", "Write a record")
-        shows(self.page, "#rules", "Release")
         tank.create_topic("bills")
-        producer = {"transactional_id": "shop", "transaction_timeout_ms": 3000}
+        producer = {"transactional_id": "shop", "transaction_timeout_ms": 60_000}
         tank.api.add_client(name="shop", kafka_producer=producer)
         tank.api.begin_transaction(client="shop")
         tank.api.send(client="shop", topic="bills", value=["tea"])
-        tank.wait(30, transaction="shop", state="CompleteAbort")
+        self.add_rule("append.admitted", "hold", once=True, topic="orders")
+        self.page.click("#chosen button", "Write a record")
+        shows(self.page, "#rules", "Release")
+        tank.wait(120, transaction="shop", state="CompleteAbort")
         self.click("#rules button", "Release")
         self.page.click("#languages button", "Python")
-        self.assertGreater(sum(map(float, re.findall(r"advance\((.*)\)", pasting.copy(self.page)))), 3)
+        self.assertGreater(sum(map(float, re.findall(r"advance\((.*)\)", pasting.copy(self.page)))), 10)
 
     def test_it_has_a_reset_from_outside(self):
         tank = self.start()
