@@ -28,6 +28,7 @@ LIMITS = {
         ("Events below a failed test", "harness/core/timeline/timeline.cc", "kMostLines", "The oldest are counted."),
         ("Earlier important events on the live page", "harness/core/timeline/event.cc", "kMostImportant",
          "The oldest are dropped."),
+        ('Steps of "For your test"', "harness/core/report/pages/live_steps.js", "mostSteps", "The oldest are dropped."),
         ("Sentences of one kind in a diagnosis", "harness/core/diagnosis/trouble.cc", "kMostSentencesOfKind",
          "The last one counts the rest."),
         ("Pairs of a reader and a partition in the deliveries", "sim/cluster/deliveries/tracks.h",
