@@ -72,7 +72,7 @@ async function buildRuleForm() {
   for (const [name, schema] of fields) {
     if (!['point', 'action', ...replaced].includes(name)) byId('more-fields').append(buildRuleInput(name, schema));
   }
-  byId('rule-topic').placeholder = 'any, also internal';
+  Object.assign(byId('rule-topic'), {placeholder: 'any', title: 'Without a topic, the rule also acts on the internal ones.'});
   byId('rule-once').checked = true;
   byId('point').value = 'broker.derived.before';  // The page's own write passes it, on either kind of log.
   showActions();
