@@ -13,7 +13,7 @@ from scenes import act, act_on_node
 
 AWKWARD = 'o\'brien "$HOME" \\u0041 東京'
 # The page's timeline has no command for it. test_actions.py and test_sequences.py run these lines.
-IDLE_TIME = r"\n.* This time passed without a click\.\n.*"
+IDLE_TIME = r"\n.* This time passed without a click\..*\n.*"
 
 
 def member(name, **more):
