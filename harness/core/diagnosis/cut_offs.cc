@@ -2,7 +2,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/log_facts.h"
-#include "harness/core/diagnosis/trouble_history.h"
 #include "sim/broker/broker.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kernel/refusals.h"
@@ -30,10 +29,6 @@ std::optional<Strike> strike_on(const events::FaultHit& hit, std::string_view re
 std::string CutOffCommits::Open::text(std::int64_t offset) const {
   return is_of_share_group ? absl::StrCat("its acknowledgement up to offset ", offset - 1)
                            : absl::StrCat("its commit of offset ", offset);
-}
-
-std::string CutOffCommits::at_this_moment() const {
-  return " at " + moment_text(cluster_.kernel().now(), cluster_.kernel().epoch());
 }
 
 // The result has no offsets for any other request.
@@ -78,9 +73,8 @@ void CutOffCommits::on_kafka_response(const events::KafkaResponse& event) {
     if (outcome.error != kafka::ErrorCode::kNone) {
       remembered(cut_offs_, {partition, open.group}) = {
           offset,
-          absl::StrCat(open.text(offset), " got ", std::string(kafka::error_name(outcome.error)),
-                       at_this_moment()),
-          cluster_.kernel().now()};
+          absl::StrCat(open.text(offset), " got ", std::string(kafka::error_name(outcome.error)), at(now())),
+          now()};
     } else if (const auto postponed = cut_offs_.find({partition, open.group});
                postponed != cut_offs_.end() && postponed->second.offset == offset) {
       cut_offs_.erase(postponed);
@@ -97,8 +91,7 @@ void CutOffCommits::on_fault_hit(const events::FaultHit& hit) {
     std::optional<Strike> strike = strike_on(hit, open.text(offset), cluster_.kernel());
     if (!strike) return;
     is_final = strike->is_final;
-    remembered(cut_offs_, {partition, open.group}) = {offset, std::move(strike->clause),
-                                                      cluster_.kernel().now(), true};
+    remembered(cut_offs_, {partition, open.group}) = {offset, std::move(strike->clause), now(), true};
   }
   if (is_final) open_.erase(struck);
 }
@@ -111,9 +104,9 @@ void CutOffCommits::on_process_change(const events::ProcessChange& change) {
     for (const auto& [partition, offset] : one.second.offsets) {
       remembered(cut_offs_, {partition, one.second.group}) = {
           offset,
-          absl::StrCat(server_name(cluster_.kernel(), change.process), " went down", at_this_moment(),
+          absl::StrCat(server_name(cluster_.kernel(), change.process), " went down", at(now()),
                        " before it had responded to ", one.second.text(offset)),
-          cluster_.kernel().now(), true};
+          now(), true};
     }
   }
   std::erase_if(open_, is_lost);

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/cluster/cluster.h"
+#include "harness/core/diagnosis/trouble_history.h"
 #include "sim/faults/events.h"
 #include "sim/kafka/events.h"
 #include "sim/network/events.h"
@@ -25,7 +25,7 @@ std::optional<Strike> strike_on(const events::FaultHit& hit, std::string_view re
 
 // Follows the offset commits of Kafka's groups, and the acknowledgements of its share groups.
 // SubscriptionFlows does that for Pulsar.
-class CutOffCommits final : public Observer {
+class CutOffCommits final : public Observer, Context {
  public:
   struct CutOff {
     std::int64_t offset = 0;  // The group would be there.
@@ -34,7 +34,7 @@ class CutOffCommits final : public Observer {
     bool is_by_fault = false;  // Otherwise the response had an error, whose cause is not known here.
   };
 
-  explicit CutOffCommits(cluster::Cluster& cluster) : cluster_(cluster) {}
+  explicit CutOffCommits(const Context& context) : Context(context) {}
 
   // Returns null unless the group's latest commit was cut off, and would have taken it beyond `offset`.
   // `partition` is a subject_key().
@@ -59,9 +59,7 @@ class CutOffCommits final : public Observer {
   };
 
   static Open commit_of(const kafka::RequestContext& request);
-  std::string at_this_moment() const;
 
-  cluster::Cluster& cluster_;
   // By connection, because a broker handles one request of each at a time.
   std::map<std::uint64_t, Open> open_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, CutOff> cut_offs_;  // by subject_key() and group

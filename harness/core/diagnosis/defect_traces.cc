@@ -46,14 +46,14 @@ bool has_coordinator(const cluster::Cluster& cluster, const std::string& group) 
 
 bool DefectTraces::has_lasted(TimeNs since_ns) const {
   constexpr DurationNs kLongestBackoff_ns = 2 * kSecond_ns;
-  return cluster_.kernel().now() - since_ns >= kLongestBackoff_ns;
+  return now() - since_ns >= kLongestBackoff_ns;
 }
 
 std::string DefectTraces::outcome_of(const Call& call) const {
   return absl::StrCat(
       "got ",
       call.error == kafka::ErrorCode::kNone ? "no response" : std::string(kafka::error_name(call.error)),
-      " at ", moment_text(call.time_ns, cluster_.kernel().epoch()));
+      " at ", moment(call.time_ns));
 }
 
 // It is advice, because simulated clients do not have these defects.
@@ -68,12 +68,12 @@ void DefectTraces::on_kafka_arrival(const events::KafkaArrival& event) {
   const kafka::RequestContext& request = event.request;
   const schema::AnyMessage& body = request.request.body;
   const bool is_suspect = is_librdkafka(request.connection.client_software_name);
-  const auto call = [&] { return Call{std::string(request.client_id), cluster_.kernel().now(), is_suspect}; };
+  const auto call = [&] { return Call{std::string(request.client_id), now(), is_suspect}; };
   if (const auto* const lookup = body.get<kafka::OffsetFetchRequest>()) {
     if (const std::string* const group = group_of_consumer(*lookup))
       remembered(lookups_, {*group, std::string(request.client_id)}) = call();
   } else if (body.get<kafka::FetchRequest>() != nullptr) {
-    if (!lookups_.empty()) remembered(fetched_ns_, std::string(request.client_id)) = cluster_.kernel().now();
+    if (!lookups_.empty()) remembered(fetched_ns_, std::string(request.client_id)) = now();
   } else if (const auto* const commit = body.get<kafka::OffsetCommitRequest>()) {
     if (is_suspect) remembered(commits_, {commit->group_id, std::string(request.client_id)}) = call();
   } else if (is_suspect) {
@@ -86,8 +86,7 @@ void DefectTraces::on_kafka_arrival(const events::KafkaArrival& event) {
 void DefectTraces::follow_transaction(const kafka::RequestContext& request) {
   const schema::AnyMessage& body = request.request.body;
   const auto begin = [&](const auto& step) {
-    remembered(transactions_, step.transactional_id) = {std::string(request.client_id), step.group_id,
-                                                        cluster_.kernel().now()};
+    remembered(transactions_, step.transactional_id) = {std::string(request.client_id), step.group_id, now()};
   };
   if (const auto* const step = body.get<kafka::AddOffsetsToTxnRequest>()) begin(*step);
   if (const auto* const step = body.get<kafka::TxnOffsetCommitRequest>()) begin(*step);
@@ -105,7 +104,7 @@ void DefectTraces::on_kafka_response(const events::KafkaResponse& event) {
     const auto call = calls.find({group, std::string(request.client_id)});
     if (call == calls.end()) return;
     call->second.error = error();
-    call->second.time_ns = cluster_.kernel().now();
+    call->second.time_ns = now();
     if (call->second.error == kafka::ErrorCode::kNone) calls.erase(call);
   };
   // An error that no retry mends ends the call.
@@ -138,22 +137,21 @@ void DefectTraces::follow_watermarks(const kafka::RequestContext& request, kafka
   const wt::traffic::Lookup& asked = lookups.front();
   const std::string partition = absl::StrCat(asked.place.first, "-", asked.place.second);
   const std::string client(request.client_id);
-  const TimeNs now_ns = cluster_.kernel().now();
   if (asked.timestamp == wt::traffic::Lookup::kEarliest) {
     // After some errors the library asks again, and then returns the right offset.
     if (const auto earlier = sentences_.find({"start " + partition, client});
         earlier != sentences_.end() && error == kafka::ErrorCode::kNone &&
-        now_ns - earlier->second.time_ns < kSecond_ns)
+        now() - earlier->second.time_ns < kSecond_ns)
       sentences_.erase(earlier);
     if (error != kafka::ErrorCode::kNone)
-      remembered(low_watermarks_, request.connection.id) = {client, now_ns, true, error};
+      remembered(low_watermarks_, request.connection.id) = {client, now(), true, error};
   } else if (failed && error == kafka::ErrorCode::kNone &&
-             now_ns - failed.mapped().time_ns < 10 * kMillisecond_ns) {
+             now() - failed.mapped().time_ns < 10 * kMillisecond_ns) {
     Trouble& trouble = remembered(sentences_, {"start " + partition, client});
     trouble = trouble_of(Trouble::Kind::silent,
                          absl::StrCat(client_text(client), " ", outcome_of(failed.mapped()),
                                       " for the start of ", partition, ", and then its end"),
-                         client_defect::kWrongLowWatermark, now_ns);
+                         client_defect::kWrongLowWatermark, now());
     trouble.partitions.emplace_back(asked.place.first, asked.place.second);
   }
 }
@@ -169,7 +167,7 @@ void DefectTraces::follow_first_batches(const kafka::RequestContext& request, co
       if (!header.has_producer_id() || header.base_sequence != 0) continue;
       remembered(first_batches_,
                  {absl::StrCat(send.place.first, "-", send.place.second), header.producer_id}) = {
-          std::string(request.client_id), cluster_.kernel().now(), true, outcome.error};
+          std::string(request.client_id), now(), true, outcome.error};
     }
   }
 }
@@ -215,13 +213,12 @@ void DefectTraces::on_fault_hit(const events::FaultHit& event) {
     return;
   const std::string partition = absl::StrCat(std::string(site.topic), "-", site.partition);
   const std::string name(site.group);
-  const TimeNs now_ns = cluster_.kernel().now();
   remembered(sentences_, {"subscribe " + partition, name}) =
       trouble_of(Trouble::Kind::subscription,
                  absl::StrCat("A consumer of the subscription ", name, " to ", partition,
                               " has not subscribed again since it got ", pulsar::server_error_name(error),
-                              " at ", moment_text(now_ns, cluster_.kernel().epoch())),
-                 client_defect::kSubscribesOnce, now_ns);
+                              " at ", moment(now())),
+                 client_defect::kSubscribesOnce, now());
 }
 
 // --- sentences ---
@@ -251,9 +248,8 @@ std::string DefectTraces::hanging_commit(const std::string& group) const {
 }
 
 void DefectTraces::examine(const Patience& patience, Findings& found) const {
-  const TimeNs now_ns = cluster_.kernel().now();
   const auto is_due = [&](TimeNs since_ns) {
-    return has_lasted(since_ns) && now_ns - since_ns >= patience.held_ns;
+    return has_lasted(since_ns) && now() - since_ns >= patience.held_ns;
   };
   for (const auto& [names, trouble] : sentences_) {
     if (trouble.kind != Trouble::Kind::subscription || is_due(trouble.time_ns))
@@ -280,10 +276,8 @@ void DefectTraces::examine(const Patience& patience, Findings& found) const {
     found.add(id, trouble_of(Trouble::Kind::lso,
                              absl::StrCat(client_text(call.client),
                                           " has not finished adding the offsets of the group ", call.group,
-                                          " to the transaction ", id, " since ",
-                                          moment_text(call.time_ns, cluster_.kernel().epoch()),
-                                          ", and a broker went down at ",
-                                          moment_text(history_.broker_down_ns, cluster_.kernel().epoch())),
+                                          " to the transaction ", id, " since ", moment(call.time_ns),
+                                          ", and a broker went down at ", moment(history_.broker_down_ns)),
                              client_defect::kSendOffsetsHangs, call.time_ns));
   }
 }

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "harness/core/diagnosis/trouble_history.h"
-#include "sim/cluster/cluster.h"
 #include "sim/faults/events.h"
 #include "sim/kafka/events.h"
 #include "sim/kafka/wire/error_code.h"
@@ -17,10 +16,9 @@
 
 namespace wt::harness::diagnosis {
 
-class DefectTraces final : public Observer {
+class DefectTraces final : public Observer, Context {
  public:
-  DefectTraces(cluster::Cluster& cluster, const TroubleHistory& history)
-      : cluster_(cluster), history_(history) {}
+  explicit DefectTraces(const Context& context) : Context(context) {}
 
   // Returns a clause about the member's OffsetFetch if that has failed, and else nothing.
   std::string failed_lookup(const std::string& group, const std::string& client) const;
@@ -58,8 +56,6 @@ class DefectTraces final : public Observer {
   Trouble trouble_of(Trouble::Kind kind, const std::string& evidence, const char* defect,
                      TimeNs time_ns) const;
 
-  cluster::Cluster& cluster_;
-  const TroubleHistory& history_;
   std::map<Names, Call> lookups_;                             // by group and client
   std::map<std::string, TimeNs> fetched_ns_;                  // by client, while a lookup is open
   std::map<Names, Call> commits_;                             // by group and client

@@ -39,19 +39,20 @@ class Diagnosis {
 
   cluster::Cluster& cluster_;
   TroubleHistory history_;
-  HistoryKeeper keeper_{cluster_, history_};
-  Refusals refusals_{cluster_, history_};
-  DefectTraces defects_{cluster_, history_};
+  Context context_{cluster_, history_};
+  HistoryKeeper keeper_{context_};
+  Refusals refusals_{context_};
+  DefectTraces defects_{context_};
   WriteNotes writes_{cluster_};
-  Retries retries_{cluster_, history_, writes_};
-  Resends resends_{cluster_, history_, writes_};
+  Retries retries_{context_, writes_};
+  Resends resends_{context_, writes_};
   RestoredTails restored_tails_{writes_};
   ForgottenBatches forgotten_batches_{writes_};
-  CutOffCommits cut_offs_{cluster_};
-  GroupFlows group_flows_{cluster_, history_, cut_offs_};
-  SubscriptionFlows subscription_flows_{cluster_, history_};
-  Readers readers_{cluster_, history_, group_flows_, defects_};
-  Subscribers subscribers_{cluster_, history_, subscription_flows_};
+  CutOffCommits cut_offs_{context_};
+  GroupFlows group_flows_{context_, cut_offs_};
+  SubscriptionFlows subscription_flows_{context_};
+  Readers readers_{context_, group_flows_, defects_};
+  Subscribers subscribers_{context_, subscription_flows_};
   std::deque<Observation> observations_;
 };
 

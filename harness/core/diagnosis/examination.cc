@@ -21,15 +21,14 @@
 
 namespace wt::harness::diagnosis {
 
-class Diagnosis::Examination {
+class Diagnosis::Examination : Context {
  public:
   Examination(Diagnosis& parts, const Patience& patience, Findings found)
-      : cluster_(parts.cluster_),
-        history_(parts.history_),
+      : Context(parts.context_),
         parts_(parts),
         patience_(patience),
         image_(cluster_.image()),
-        now_ns_(cluster_.kernel().now()),
+        now_ns_(now()),
         earlier_(std::exchange(history_.standstills, {})),
         found_(std::move(found)) {}
 
@@ -411,7 +410,7 @@ class Diagnosis::Examination {
 
   std::string departure_text(TimeNs left_ns) const {
     return absl::StrCat(
-        " Its last member left at ", moment_text(left_ns, cluster_.kernel().epoch()),
+        " Its last member left at ", moment(left_ns),
         " but is still connected, as a client is that unsubscribes or exceeds max.poll.interval.ms.");
   }
 
@@ -429,8 +428,7 @@ class Diagnosis::Examination {
   std::string waited_text(const Membership::Member& member, TimeNs trouble_ns) const {
     const bool has_gone = is_gone(member, trouble_ns);
     std::string text = awaited_member_text(member, has_gone);
-    if (has_gone && last_heard(member) != 0)
-      text += ". It was last heard at " + moment_text(last_heard(member), cluster_.kernel().epoch());
+    if (has_gone && last_heard(member) != 0) text += ". It was last heard at " + moment(last_heard(member));
     return text;
   }
 
@@ -503,8 +501,6 @@ class Diagnosis::Examination {
     });
   }
 
-  cluster::Cluster& cluster_;
-  TroubleHistory& history_;
   Diagnosis& parts_;
   Patience patience_;
   controller::ImagePtr image_;

@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/client_defects.h"
-#include "harness/core/text/text.h"
 #include "sim/broker/broker.h"
 #include "sim/cluster/member_connections.h"
 #include "sim/controller/names.h"
@@ -31,18 +30,6 @@ bool commits_leader_epochs(cluster::Cluster& cluster, const kafka::ConnectionSta
 
 }  // namespace
 
-GroupFlows::GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history,
-                       const CutOffCommits& cut_offs)
-    : cluster_(cluster),
-      history_(history),
-      cut_offs_(cut_offs),
-      notes_(offsets_text),
-      aborted_(cluster, notes_) {}
-
-std::string GroupFlows::at(TimeNs time_ns) const {
-  return " at " + moment_text(time_ns, cluster_.kernel().epoch());
-}
-
 std::string GroupFlows::cut_off_text(const FetchedPart& read, std::int64_t committed) const {
   const auto* const cut_off =
       cut_offs_.beyond(read.group, subject_key(read.topic, read.partition), committed);
@@ -55,7 +42,7 @@ GroupFlows::Flow& GroupFlows::flow_of(const FetchedPart& read) {
 }
 
 void GroupFlows::follow_topic(Flow& flow, const broker::Partition& log) const {
-  flow.compared_ns = cluster_.kernel().now();
+  flow.compared_ns = now();
   const Uuid former = std::exchange(flow.topic_id, log.identity().topic_id);
   if (former.is_zero() || former == flow.topic_id) return;
   Flow next;
@@ -77,7 +64,7 @@ void GroupFlows::on_offset_lookup(const events::OffsetLookup& lookup) {
   if (found == flows_.end()) return;
   Flow& flow = found->second;
   const std::int64_t commit = lookup.offset;
-  flow.lookup = {commit, cluster_.kernel().now(), std::string(lookup.client)};
+  flow.lookup = {commit, now(), std::string(lookup.client)};
   flow.commits.see(commit);
   if (commit >= 0) flow.expiry.reset();
   const std::optional<CommitRequest>& latest = flow.commits.latest();
@@ -93,7 +80,7 @@ std::int64_t GroupFlows::add_outside(const FetchedPart& read, const broker::Part
   if (read.offset >= log.log_start_offset() && read.offset <= log.log_end_offset()) return read.offset;
   Flow& flow = flow_of(read);
   follow_topic(flow, log);
-  flow.outside = {read.offset, cluster_.kernel().now(), read.client};
+  flow.outside = {read.offset, now(), read.client};
   flow.connection = read.connection;
   const std::optional<CommitRequest>& commit = flow.commits.latest();
   const bool had_all = commit && commit->offset == read.offset && commit->covers_all;
@@ -105,21 +92,21 @@ void GroupFlows::on_log_loss(const events::LogLoss& event) {
   const broker::replicated::Loss& loss = event.loss;
   // Nobody has read what was never committed, and the next leader may already have served those offsets.
   if (loss.committed_end == loss.begin) return;
-  if (loss.topic == "__consumer_offsets") commits_lost_ns_ = cluster_.kernel().now();
+  if (loss.topic == "__consumer_offsets") commits_lost_ns_ = now();
   const std::uint64_t partition = subject_key(loss.topic, loss.partition);
   for (auto one = flows_.lower_bound({partition, 0}); one != flows_.end() && one->first.first == partition;
        ++one) {
     Flow& flow = one->second;
     if (flow.topic_id != loss.topic_id || flow.end <= loss.begin) continue;
     flow.end = loss.begin;
-    flow.loss = {loss.begin, cluster_.kernel().now()};
+    flow.loss = {loss.begin, now()};
     flow.commits.note_seek(loss.begin);
   }
 }
 
 void GroupFlows::on_offset_expiry(const events::OffsetExpiry& event) {
   remembered(flows_, {subject_key(event.topic, event.partition), hash_text(event.group)}).expiry = {
-      event.offset, cluster_.kernel().now()};
+      event.offset, now()};
 }
 
 void GroupFlows::add_commits(const kafka::RequestContext& request, const wt::traffic::Commit& commit) {
@@ -129,7 +116,7 @@ void GroupFlows::add_commits(const kafka::RequestContext& request, const wt::tra
     const auto found = flows_.find({subject_key(name, partition), hash_text(commit.group)});
     if (found == flows_.end()) continue;
     Flow& flow = found->second;
-    CommitRequest asked{one.offset, std::string(request.client_id), cluster_.kernel().now()};
+    CommitRequest asked{one.offset, std::string(request.client_id), now()};
     if (commit.producer) flow.sent_again_from = flow.end;
     asked.received_end = flow.end;
     asked.is_of_member = commit.generation >= 0;
@@ -153,7 +140,7 @@ void GroupFlows::add_commits(const kafka::RequestContext& request, const wt::tra
 }
 
 void GroupFlows::add_assignment(const std::string& group, std::string_view client) {
-  remembered(assigned_ns_, {hash_text(group), hash_text(client)}) = cluster_.kernel().now();
+  remembered(assigned_ns_, {hash_text(group), hash_text(client)}) = now();
 }
 
 void GroupFlows::on_kafka_request(const events::KafkaRequest& event) {
@@ -179,8 +166,8 @@ void GroupFlows::on_kafka_request(const events::KafkaRequest& event) {
   }
   for (const wt::traffic::Lookup& one : wt::traffic::lookups_in(body)) {
     if (one.timestamp != wt::traffic::Lookup::kLatest) continue;
-    remembered(asked_for_end_ns_, {subject_key(one.place.first, one.place.second),
-                                   hash_text(request.client_id)}) = cluster_.kernel().now();
+    remembered(asked_for_end_ns_,
+               {subject_key(one.place.first, one.place.second), hash_text(request.client_id)}) = now();
   }
 }
 
@@ -201,7 +188,7 @@ void GroupFlows::on_committed(const events::Committed& committed) {
                                          ": too many transactions were open to follow its offset ",
                                          committed.offset, " to the end of its own."),
                             {partition},
-                            cluster_.kernel().now(),
+                            now(),
                             "flow.not_judged"});
   }
   if (committed.outcome == events::Committed::Outcome::committed) {
@@ -211,7 +198,7 @@ void GroupFlows::on_committed(const events::Committed& committed) {
   const std::optional<CommitRequest>& latest = flow.commits.latest();
   flow.aborted = Lapse{std::max(flow.first, latest ? latest->offset : 0),
                        std::min(committed.offset, flow.sent_again_from), "abort",
-                       std::string(committed.transactional_id), cluster_.kernel().now()};
+                       std::string(committed.transactional_id), now()};
 }
 
 // A service may have kept the records in memory, so the sentence is a conditional.
@@ -240,7 +227,7 @@ void GroupFlows::note_passed_abort(Flow& flow, const events::Committed& committe
 // Returns the OffsetFetch from which this Fetch follows. One that was under way before it does not.
 std::optional<GroupFlows::Event> GroupFlows::take_lookup(Flow& flow, const FetchedPart& read) const {
   constexpr DurationNs kLongestStart_ns = 10 * kSecond_ns;
-  if (flow.lookup && cluster_.kernel().now() - flow.lookup->time_ns > kLongestStart_ns) flow.lookup.reset();
+  if (flow.lookup && now() - flow.lookup->time_ns > kLongestStart_ns) flow.lookup.reset();
   if (!flow.lookup || flow.lookup->client != read.client) return std::nullopt;
   const bool goes_on = read.offset == flow.position && read.connection == flow.connection;
   if (flow.lookup->offset != read.offset && (flow.lookup->offset >= 0 || goes_on)) return std::nullopt;
@@ -415,8 +402,7 @@ void GroupFlows::add_read(const FetchedPart& read, UnnamedEnd unnamed_end) {
     aborted_.add_read(read.group, read.client, *log, read.offset, read.end);
   flow.first = flow.first < 0 ? read.offset : std::min(flow.first, read.offset);
   flow.end = std::max(flow.end, read.end);
-  if (flow.position >= 0 && flow.client != read.client)
-    flow.handover = {flow.position, cluster_.kernel().now(), flow.client};
+  if (flow.position >= 0 && flow.client != read.client) flow.handover = {flow.position, now(), flow.client};
   flow.position = read.end;
   flow.client = read.client;
   flow.connection = read.connection;

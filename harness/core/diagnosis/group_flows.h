@@ -16,6 +16,7 @@
 #include "harness/core/diagnosis/flow_notes.h"
 #include "harness/core/diagnosis/log_facts.h"
 #include "harness/core/diagnosis/trouble_history.h"
+#include "harness/core/text/text.h"
 #include "sim/broker/events.h"
 #include "sim/broker/replicated/oracle.h"
 #include "sim/kafka/events.h"
@@ -36,12 +37,12 @@ struct FetchedPart {
   std::int64_t end = 0;
 };
 
-class GroupFlows final : public Observer {
+class GroupFlows final : public Observer, Context {
  public:
   // Says how far the readers with that client id have come whose group is not known.
   using UnnamedEnd = absl::FunctionRef<std::int64_t(const std::string&)>;
 
-  GroupFlows(cluster::Cluster& cluster, const TroubleHistory& history, const CutOffCommits& cut_offs);
+  GroupFlows(const Context& context, const CutOffCommits& cut_offs) : Context(context), cut_offs_(cut_offs) {}
 
   void add_read(const FetchedPart& read, UnnamedEnd unnamed_end);
   // The records may have gone to this group.
@@ -110,13 +111,10 @@ class GroupFlows final : public Observer {
   void add_commits(const kafka::RequestContext& request, const wt::traffic::Commit& commit);
   void note_passed_abort(Flow& flow, const events::Committed& committed);
   std::string cut_off_text(const FetchedPart& read, std::int64_t committed) const;
-  std::string at(TimeNs time_ns) const;
 
-  cluster::Cluster& cluster_;
-  const TroubleHistory& history_;
   const CutOffCommits& cut_offs_;
-  FlowNotes notes_;
-  AbortedReads aborted_;
+  FlowNotes notes_{offsets_text};
+  AbortedReads aborted_{cluster_, notes_};
   std::map<Key, Flow> flows_;
   // When a client last asked for the end of a log, by subject_key() and the hash of its id.
   std::map<Key, TimeNs> asked_for_end_ns_;

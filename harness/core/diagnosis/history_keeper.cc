@@ -37,16 +37,6 @@ DurationNs poll_interval_of(const kafka::Group& group, const std::string& member
 
 }  // namespace
 
-std::string HistoryKeeper::at(TimeNs time_ns) const {
-  return " at " + moment_text(time_ns, cluster_.kernel().epoch());
-}
-
-TroubleHistory::Mishap& HistoryKeeper::mishap_of(const std::string& subject) {
-  TroubleHistory::Mishap& mishap = remembered(history_.mishaps, subject);
-  mishap.time_ns = now();
-  return mishap;
-}
-
 // --- servers and topics ---
 
 void HistoryKeeper::on_process_change(const events::ProcessChange& change) {

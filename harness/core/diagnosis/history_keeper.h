@@ -6,15 +6,13 @@
 #include <string>
 
 #include "harness/core/diagnosis/trouble_history.h"
-#include "sim/cluster/cluster.h"
 #include "sim/kafka/events.h"
 
 namespace wt::harness::diagnosis {
 
-class HistoryKeeper final : public Observer {
+class HistoryKeeper final : public Observer, Context {
  public:
-  HistoryKeeper(cluster::Cluster& cluster, TroubleHistory& history)
-      : cluster_(cluster), history_(history), image_(cluster.image()) {}
+  explicit HistoryKeeper(const Context& context) : Context(context) {}
 
   void follow_newcomers() noexcept { follows_newcomers_ = true; }
 
@@ -45,13 +43,8 @@ class HistoryKeeper final : public Observer {
   void compare_metadata();
   void follow_member(const events::GroupChange& change);
   void add_time_out(const std::string& id);
-  TroubleHistory::Mishap& mishap_of(const std::string& subject);
-  std::string at(TimeNs time_ns) const;
-  TimeNs now() const { return cluster_.kernel().now(); }
 
-  cluster::Cluster& cluster_;
-  TroubleHistory& history_;
-  controller::ImagePtr image_;
+  controller::ImagePtr image_ = cluster_.image();
   bool follows_newcomers_ = false;
   // The earliest time at which each member can exceed its max.poll.interval.ms.
   std::map<std::string, TimeNs> poll_deadlines_ns_;

@@ -14,14 +14,12 @@ void IdleMembers::follow(const events::GroupChange& change) {
   if (member.empty()) return;
   remembered(connections_, {id, member.mapped()}).has_left = change.kind == Kind::left;
   auto& idle = remembered(groups_, id).idle;
-  if (const auto found = idle.find(member.mapped()); found != idle.end())
-    found->second.left_ns = cluster_.kernel().now();
+  if (const auto found = idle.find(member.mapped()); found != idle.end()) found->second.left_ns = now();
 }
 
 void IdleMembers::assign(const Key& key, const std::string& client, std::uint64_t connection,
                          std::uint64_t partitions, const std::optional<Membership>& membership) {
   constexpr std::size_t kMostIdle = 16;
-  const TimeNs now_ns = cluster_.kernel().now();
   Group& group = remembered(groups_, key.first);
   const bool is_known = members_.contains(key);
   const std::uint64_t former = std::exchange(remembered(members_, key), connection);
@@ -32,14 +30,14 @@ void IdleMembers::assign(const Key& key, const std::string& client, std::uint64_
     group.idle.erase(former);
   }
   Connection& past = remembered(connections_, {key.first, connection});
-  if (std::exchange(past.has_left, false)) remembered(history_.groups, key.first).count_departure(now_ns);
+  if (std::exchange(past.has_left, false)) remembered(history_.groups, key.first).count_departure(now());
   past.was_served = past.was_served || (past.has_partition && group.has_received);
   past.has_partition = partitions > 0;
   group.has_partitions = group.has_partitions || partitions > 0;
   if (past.has_partition || past.was_served) {
     group.idle.erase(connection);
   } else if (group.idle.size() < kMostIdle) {
-    group.idle.try_emplace(connection, Idle{client, now_ns}).first->second.left_ns = kNever_ns;
+    group.idle.try_emplace(connection, Idle{client, now()}).first->second.left_ns = kNever_ns;
   }
   if (membership) find_holders(key.first, *membership, group);
 }
@@ -79,7 +77,7 @@ std::string IdleMembers::cause_of(const Group& group, const Idle& idle) const {
 void IdleMembers::examine(const Patience& patience, Findings& found) const {
   for (const auto& [id, group] : groups_) {
     for (const auto& [connection, idle] : group.idle) {
-      const DurationNs idle_ns = std::min(idle.left_ns, cluster_.kernel().now()) - idle.since_ns;
+      const DurationNs idle_ns = std::min(idle.left_ns, now()) - idle.since_ns;
       const std::string cause = idle_ns < std::max(patience.held_ns, kSecond_ns) ? "" : cause_of(group, idle);
       if (cause.empty()) continue;
       Trouble trouble{Trouble::Kind::silent,
@@ -88,8 +86,7 @@ void IdleMembers::examine(const Patience& patience, Findings& found) const {
                       {},
                       idle.since_ns};
       // In a cluster that tests share, the member may be that of an earlier test.
-      if (idle.left_ns != kNever_ns)
-        trouble.text += " It left the group at " + moment_text(idle.left_ns, cluster_.kernel().epoch()) + ".";
+      if (idle.left_ns != kNever_ns) trouble.text += " It left the group at " + moment(idle.left_ns) + ".";
       if (!idle.held.topic.empty()) trouble.partitions.push_back(idle.held);
       found.add(id, std::move(trouble));
       break;

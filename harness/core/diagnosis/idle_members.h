@@ -8,16 +8,15 @@
 
 #include "harness/core/diagnosis/membership.h"
 #include "harness/core/diagnosis/trouble_history.h"
-#include "sim/cluster/cluster.h"
 #include "sim/kafka/events.h"
 
 namespace wt::harness::diagnosis {
 
-class IdleMembers {
+class IdleMembers : Context {
  public:
   using Key = std::pair<std::string, std::uint64_t>;  // the group and the hash of the member id
 
-  IdleMembers(cluster::Cluster& cluster, TroubleHistory& history) : cluster_(cluster), history_(history) {}
+  explicit IdleMembers(const Context& context) : Context(context) {}
 
   void follow(const events::GroupChange& change);
   // A member has been told how many partitions it has.
@@ -51,8 +50,6 @@ class IdleMembers {
   void find_holders(const std::string& id, const Membership& membership, Group& group);
   std::string cause_of(const Group& group, const Idle& idle) const;
 
-  cluster::Cluster& cluster_;
-  TroubleHistory& history_;
   std::map<std::string, Group> groups_;
   std::map<Key, std::uint64_t> members_;   // their connections
   std::map<Key, Connection> connections_;  // by group and connection

@@ -22,7 +22,7 @@ using wt::traffic::Placement;
 std::string server_name(const Kernel& kernel, ProcessId process);
 // Returns -1 for another process.
 std::int32_t broker_of(const Kernel& kernel, ProcessId process);
-// The report finds the partition of a loss by the start of this text, "orders-0 lost offsets 3 to 7".
+// "orders-0 lost offsets 3 to 7 (an unclean election); 2 had been acknowledged"
 std::string loss_text(const broker::replicated::Loss& loss);
 
 // Returns since when a record has been waiting for a reader at that position, if one is. Markers and aborted

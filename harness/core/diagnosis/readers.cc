@@ -104,8 +104,8 @@ void Readers::add_read(const FetchedPart& read, const Name& name, const events::
     run = {run.end == offset ? run.first : offset, read.end};
   }
   if (consumer.has_received) return;
-  if (consumer.first_ns == 0) consumer.first_ns = cluster_.kernel().now();
-  consumer.last_ns = cluster_.kernel().now();
+  if (consumer.first_ns == 0) consumer.first_ns = now();
+  consumer.last_ns = now();
   consumer.client = read.client;
   consumer.isolation = read.isolation;
   if (!has_jumped && read.end == offset) return;
@@ -160,8 +160,8 @@ void Readers::add_outside(const FetchedPart& read, bool has_read) {
   } else {
     return;
   }
-  TroubleHistory::Mishap& mishap = remembered(history_.mishaps, absl::StrCat("outside ", name, " ", who));
-  mishap = {cluster_.kernel().now(), {Trouble::Kind::silent, std::move(text), {log->identity()}}};
+  mishap_of(absl::StrCat("outside ", name, " ", who)).trouble = {
+      Trouble::Kind::silent, std::move(text), {log->identity()}};
 }
 
 bool Readers::is_connected(const Consumer& consumer) const {
@@ -256,7 +256,7 @@ void Readers::examine(const Patience& patience, Findings& found) {
     const Name& name = entry.first;
     const Consumer& consumer = entry.second;
     examine_schemas(name, consumer, patience, found);
-    if (cluster_.kernel().now() - consumer.first_ns < patience.held_ns) continue;
+    if (now() - consumer.first_ns < patience.held_ns) continue;
     for (const auto& [place, start] : consumer.starts) {
       const broker::Partition* const log = leader_log(cluster_, place.first, place.second);
       const std::string cause = log == nullptr ? "" : cause_of_silence(consumer, *log, start);
@@ -267,8 +267,7 @@ void Readers::examine(const Patience& patience, Findings& found) {
           Trouble::Kind::silent, name.group + "\n" + name.client, log->identity(),
           [&] {
             return absl::StrCat(consumer_text(name.group, consumer.client), " has received nothing since ",
-                                beginner, " began at ",
-                                moment_text(consumer.first_ns, cluster_.kernel().epoch()), ": ", cause, ".");
+                                beginner, " began at ", moment(consumer.first_ns), ": ", cause, ".");
           },
           consumer.first_ns);
     }

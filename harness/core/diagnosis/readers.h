@@ -19,14 +19,13 @@
 
 namespace wt::harness::diagnosis {
 
-class Readers final : public Observer {
+class Readers final : public Observer, Context {
  public:
-  Readers(cluster::Cluster& cluster, TroubleHistory& history, GroupFlows& flows, const DefectTraces& defects)
-      : cluster_(cluster),
-        history_(history),
+  Readers(const Context& context, GroupFlows& flows, const DefectTraces& defects)
+      : Context(context),
         flows_(flows),
-        members_(cluster, history),
-        waiting_(cluster, defects, std::bind_front(&Readers::fetched_offset, this)) {}
+        members_(context),
+        waiting_(cluster_, defects, std::bind_front(&Readers::fetched_offset, this)) {}
 
   void examine(const Patience& patience, Findings& found);
   void add_to(Audience& audience) const;
@@ -92,8 +91,6 @@ class Readers final : public Observer {
                                const Start& start) const;
   bool is_connected(const Consumer& consumer) const;
 
-  cluster::Cluster& cluster_;
-  TroubleHistory& history_;
   GroupFlows& flows_;
   IdleMembers members_;
   WaitingMembers waiting_;

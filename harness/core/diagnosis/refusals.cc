@@ -36,8 +36,7 @@ void Refusals::on_group_change(const events::GroupChange& change) {
   std::string& cause = remembered(absences_, std::string(change.member));
   if (cause.empty())
     cause = absl::StrCat(
-        has_left ? "it left at " : "it timed out at ",
-        moment_text(cluster_.kernel().now(), cluster_.kernel().epoch()),
+        has_left ? "it left at " : "it timed out at ", moment(now()),
         has_left ? ", as a client does when it closes, unsubscribes or exceeds max.poll.interval.ms" : "");
   const std::string copy = cause;
   if (const auto member = connections_.extract(std::string(change.member)))
@@ -51,12 +50,11 @@ void Refusals::on_assignment(const events::Assignment& assignment) {
 
 void Refusals::on_takeover(const events::Takeover& takeover) {
   if (takeover.former_member.empty()) return;
-  const TimeNs start_ns = cluster_.kernel().epoch();
   const std::string_view client = takeover.request.client_id;
   remembered(takeovers_, std::string(takeover.former_member)) =
-      takeover.is_late() ? "The cause was " + late_request_text(takeover, start_ns)
+      takeover.is_late() ? "The cause was " + late_request_text(takeover, cluster_.kernel().epoch())
                          : absl::StrCat(client_text(client), " joined with that group.instance.id at ",
-                                        moment_text(takeover.arrived_ns, start_ns));
+                                        moment(takeover.arrived_ns));
 }
 
 // A request may have only the id of its topic, which the broker no longer knows.
@@ -65,8 +63,7 @@ void Refusals::name_deletion(Streak& next) const {
   if (found == history_.deletions.end() || next.about != next.subject) return;
   const TroubleHistory::Deletion& deletion = found->second;
   next.subject = next.about = deletion.topic;
-  next.reason = absl::StrCat("the topic ", deletion.topic, " was deleted at ",
-                             moment_text(deletion.time_ns, cluster_.kernel().epoch()));
+  next.reason = absl::StrCat("the topic ", deletion.topic, " was deleted at ", moment(deletion.time_ns));
   if (history_.deletions.contains(deletion.topic)) return;
   next.reason += ", and the request lacks the id of the new one";
   next.about.clear();
@@ -102,7 +99,7 @@ void Refusals::on_call_refused(const events::CallRefused& event) {
   const bool is_permanent = next.persistence == Persistence::permanent;
   if (is_permanent) open_.erase(call);
   Streak& streak = is_permanent ? remembered(kept_, {call, next.error}) : remembered(open_, call);
-  next.last_ns = cluster_.kernel().now();
+  next.last_ns = now();
   const bool continues = streak.times > 0 && streak.error == next.error;
   next.first_ns = continues ? streak.first_ns : next.last_ns;
   next.times = continues ? streak.times + 1 : 1;
@@ -130,7 +127,7 @@ void Refusals::forget() {
 }
 
 bool Refusals::is_worth_naming(const Streak& streak, const Patience& patience) const {
-  if (cluster_.kernel().now() - streak.first_ns < patience.held_ns) return false;
+  if (now() - streak.first_ns < patience.held_ns) return false;
   if (streak.persistence == Persistence::standing || streak.starts_client) return true;
   const bool has_lasted = streak.last_ns - streak.first_ns >= kSecond_ns;
   // Some clients ask for a missing topic only twice, and then wait for minutes.
@@ -142,12 +139,11 @@ bool Refusals::is_worth_naming(const Streak& streak, const Patience& patience) c
 }
 
 std::string Refusals::sentence(const Streak& streak) const {
-  const TimeNs start_ns = cluster_.kernel().epoch();
   std::string text = absl::StrCat(client_text(streak.client), " was refused with ", streak.error);
   if (!streak.operation.empty()) absl::StrAppend(&text, " for ", streak.operation);
   if (!streak.subject.empty()) absl::StrAppend(&text, " ", streak.place());
-  const std::string first = moment_text(streak.first_ns, start_ns);
-  const std::string last = moment_text(streak.last_ns, start_ns);
+  const std::string first = moment(streak.first_ns);
+  const std::string last = moment(streak.last_ns);
   if (streak.times > 1) absl::StrAppend(&text, ", ", streak.times, " times");
   absl::StrAppend(&text, first == last ? " at " + first : absl::StrCat(" from ", first, " to ", last));
   if (!streak.reason.empty()) absl::StrAppend(&text, ": ", streak.reason);

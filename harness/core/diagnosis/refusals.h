@@ -9,14 +9,13 @@
 #include <vector>
 
 #include "harness/core/diagnosis/trouble_history.h"
-#include "sim/cluster/cluster.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::harness::diagnosis {
 
-class Refusals final : public Observer {
+class Refusals final : public Observer, Context {
  public:
-  Refusals(cluster::Cluster& cluster, const TroubleHistory& history) : cluster_(cluster), history_(history) {}
+  explicit Refusals(const Context& context) : Context(context) {}
 
   void examine(const Patience& patience, Findings& found) const;
   void forget();
@@ -54,8 +53,6 @@ class Refusals final : public Observer {
   bool is_worth_naming(const Streak& streak, const Patience& patience) const;
   std::string sentence(const Streak& streak) const;
 
-  cluster::Cluster& cluster_;
-  const TroubleHistory& history_;
   std::map<std::tuple<ProcessId, std::string, std::string>, std::string> reasons_;  // by subject and error
   std::map<std::string, std::string> absences_;
   std::map<std::string, std::string> connections_;  // the connection_name() of each member

@@ -44,8 +44,7 @@ void Resends::on_deduplicated_publish(const events::DeduplicatedPublish& publish
   if (publish.has_reconnected) return;
   const std::string name(publish.producer);
   const std::string partition = publish.leader.identity().name();
-  TroubleHistory::Mishap& mishap = remembered(history_.mishaps, "dropped " + partition + " " + name);
-  mishap.time_ns = cluster_.kernel().now();
+  TroubleHistory::Mishap& mishap = mishap_of("dropped " + partition + " " + name);
   mishap.trouble = {
       Trouble::Kind::duplicate,
       absl::StrCat(partition, " has dropped ", counted(++mishap.records, "send"), " of the Pulsar producer ",
@@ -140,12 +139,11 @@ void Resends::follow_gaps(Log& log, const broker::Partition& leader, const forma
     notes_.add(leader, entry.header,
                {.kind = Trouble::Kind::reordered,
                 .writer = found->first,
-                .text = absl::StrCat("The Pulsar producer ", found->first,
-                                     " has stored messages out of order in ", leader.identity().name(), ": ",
-                                     entries_text(gap.ordinal, gap.end - gap.ordinal),
-                                     " overtook the message that it sent again as entry ",
-                                     entry.header.base_ordinal, ", after a fault rule dropped a SEND at ",
-                                     moment_text(gap.time_ns, cluster_.kernel().epoch()), "."),
+                .text = absl::StrCat(
+                    "The Pulsar producer ", found->first, " has stored messages out of order in ",
+                    leader.identity().name(), ": ", entries_text(gap.ordinal, gap.end - gap.ordinal),
+                    " overtook the message that it sent again as entry ", entry.header.base_ordinal,
+                    ", after a fault rule dropped a SEND at ", moment(gap.time_ns), "."),
                 .error = kReorderedWord,
                 .time_ns = gap.time_ns});
   log.gaps.erase(found);

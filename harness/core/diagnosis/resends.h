@@ -16,10 +16,9 @@
 
 namespace wt::harness::diagnosis {
 
-class Resends final : public Observer {
+class Resends final : public Observer, Context {
  public:
-  Resends(cluster::Cluster& cluster, TroubleHistory& history, WriteNotes& notes)
-      : cluster_(cluster), history_(history), notes_(notes) {}
+  Resends(const Context& context, WriteNotes& notes) : Context(context), notes_(notes) {}
 
   void forget();
 
@@ -55,8 +54,6 @@ class Resends final : public Observer {
                       const formats::Entry& entry);
   void follow_gaps(Log& log, const broker::Partition& leader, const formats::Entry& entry);
 
-  cluster::Cluster& cluster_;
-  TroubleHistory& history_;
   WriteNotes& notes_;
   std::map<std::uint64_t, Log> logs_;  // by subject_key()
   // Once a receipt may have been lost or ignored, the reported entries stay too, by partition and

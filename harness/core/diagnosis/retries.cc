@@ -319,18 +319,18 @@ void Retries::note_overtakers(const Send& first, const Send& now, const broker::
   if (from >= end) return;
   const std::string outcome =
       first.response == Response::error ? std::string(kafka::error_name(first.error)) : "no response";
-  notes_.add(leader, entry,
-             {.kind = Trouble::Kind::reordered,
-              .writer = first.client,
-              .text = absl::StrCat(
-                  client_text(first.client), " has stored records out of order in ", leader.identity().name(),
-                  ": ", offsets_text(from, end - from), " overtook the retry at ",
-                  offsets_text(entry.base_offset, entry.record_count), ", whose first request got ", outcome,
-                  " at ", moment_text(std::max(first.time_ns, first.response_ns), cluster_.kernel().epoch()),
-                  ", and enable.idempotence is off."),
-              .error = kReorderedWord,
-              .time_ns = first.time_ns,
-              .doubt = first.number});
+  notes_.add(
+      leader, entry,
+      {.kind = Trouble::Kind::reordered,
+       .writer = first.client,
+       .text = absl::StrCat(
+           client_text(first.client), " has stored records out of order in ", leader.identity().name(), ": ",
+           offsets_text(from, end - from), " overtook the retry at ",
+           offsets_text(entry.base_offset, entry.record_count), ", whose first request got ", outcome, " at ",
+           moment(std::max(first.time_ns, first.response_ns)), ", and enable.idempotence is off."),
+       .error = kReorderedWord,
+       .time_ns = first.time_ns,
+       .doubt = first.number});
 }
 
 std::string Retries::writer_without_acks(const broker::replicated::Loss& loss) const {

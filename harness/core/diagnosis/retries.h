@@ -24,10 +24,9 @@
 
 namespace wt::harness::diagnosis {
 
-class Retries final : public Observer {
+class Retries final : public Observer, Context {
  public:
-  Retries(cluster::Cluster& cluster, const TroubleHistory& history, WriteNotes& notes)
-      : cluster_(cluster), history_(history), notes_(notes) {}
+  Retries(const Context& context, WriteNotes& notes) : Context(context), notes_(notes) {}
 
   void forget();
   // Returns "The client shop" if that one wrote some of the lost records with acks=0, and else nothing.
@@ -99,8 +98,6 @@ class Retries final : public Observer {
   void note_overtakers(const Send& first, const Send& now, const broker::Partition& leader,
                        const formats::EntryHeader& entry);
 
-  cluster::Cluster& cluster_;
-  const TroubleHistory& history_;
   WriteNotes& notes_;
   std::map<std::uint64_t, Sends> sends_;  // by subject_key()
   std::uint64_t last_number_ = 0;

@@ -65,12 +65,12 @@ void Subscribers::on_consumer_schema(const events::ConsumerSchema& schema) {
 void Subscribers::on_topic_listing(const events::TopicListing& event) {
   Listing& listing = remembered(listings_, {std::string(event.name_space), std::string(event.pattern)});
   listing.topics = static_cast<std::int64_t>(event.topics);
-  if (listing.since_ns == 0) listing.since_ns = cluster_.kernel().now();
+  if (listing.since_ns == 0) listing.since_ns = now();
 }
 
 void Subscribers::on_unkept_publish(const events::UnkeptPublish& publish) {
   Drops& drops = remembered(drops_, std::string(publish.topic));
-  drops = {drops.entries + static_cast<std::int64_t>(publish.entries), cluster_.kernel().now(),
+  drops = {drops.entries + static_cast<std::int64_t>(publish.entries), now(),
            drops.has_delivered || publish.subscriptions > 0};
 }
 
@@ -112,7 +112,7 @@ void Subscribers::on_subscription_start(const events::SubscriptionStart& start) 
   Past& past = past_of(start.leader, start.subscription);
   // A subscription that is made again after an unsubscribe is another one.
   if (past.starts.contains(place.index)) past = {};
-  past.began_ns = cluster_.kernel().now();
+  past.began_ns = now();
   if (const pulsar::TopicPtr topic = open_topic(start.leader); topic != nullptr && topic->is_kept())
     flows_.add_start(start.leader, std::string(start.subscription), start.ordinal);
   const bool has_expired = start.leader.log_start_offset() == start.leader.log_end_offset() &&
@@ -123,8 +123,7 @@ void Subscribers::on_subscription_start(const events::SubscriptionStart& start) 
 void Subscribers::on_backlog_eviction(const events::BacklogEviction& eviction) {
   const std::string name(eviction.subscription);
   const std::string partition = eviction.leader.identity().name();
-  TroubleHistory::Mishap& mishap = remembered(history_.mishaps, "evicted " + partition + " " + name);
-  mishap.time_ns = cluster_.kernel().now();
+  TroubleHistory::Mishap& mishap = mishap_of("evicted " + partition + " " + name);
   mishap.records += eviction.entries;
   mishap.trouble = {
       Trouble::Kind::silent,
@@ -197,7 +196,6 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
 void Subscribers::observe(const broker::Partition& log, const pulsar::Subscription& subscription,
                           const pulsar::Consumer& consumer) {
   constexpr std::size_t kMostConsumers = 100;
-  const TimeNs now_ns = cluster_.kernel().now();
   Past& past = past_of(log, subscription.name());
   if (past.consumers.size() >= kMostConsumers && !past.consumers.contains(consumer.candidate.name)) return;
   // Who left before the subscription's first delivery was not starved, and may only have created it.
@@ -222,7 +220,7 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
     again.cause = uncounted_redelivery(log, subscription, consumer);
     if (again.cause.empty()) known.redeliveries.erase(number);
   }
-  const bool has_waited = now_ns - std::max(consumer.since_ns, history_.reset_ns) >= kSecond_ns;
+  const bool has_waited = now() - std::max(consumer.since_ns, history_.reset_ns) >= kSecond_ns;
   Note note{"", true, consumer.since_ns};
   // The subscription forgets an expiry when its topic is unloaded.
   if (subscription.last().expired_ns > history_.reset_ns) {
@@ -230,7 +228,7 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
   } else {
     flows_.note_expiry(log, subscription.name());
   }
-  if (note.cause.empty() && has_waited && now_ns - subscription.last().acked_ns >= kSecond_ns)
+  if (note.cause.empty() && has_waited && now() - subscription.last().acked_ns >= kSecond_ns)
     note.cause = blocked_keys(subscription, consumer);
   if (note.cause.empty() && !known.has_received) {
     note.stands_alone = false;
@@ -252,9 +250,9 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
 
 void Subscribers::examine_listings(const Patience& patience, Findings& found) const {
   for (const auto& [key, listing] : listings_) {
-    if (cluster_.kernel().now() - listing.since_ns < patience.held_ns) continue;
+    if (now() - listing.since_ns < patience.held_ns) continue;
     const std::string& name_space = key.first;
-    const std::string when = moment_text(listing.since_ns, cluster_.kernel().epoch());
+    const std::string when = moment(listing.since_ns);
     const auto is_inside = [&name_space](const auto& one) {
       return controller::full_topic_name(one.first.first).find("://" + name_space + "/") != std::string::npos;
     };
@@ -281,14 +279,13 @@ void Subscribers::examine_drops(const Patience& patience, Findings& found) const
     const auto first = subscriptions_.lower_bound({topic, ""});
     if (drops.has_delivered || first == subscriptions_.end() || first->first.first != topic) continue;
     const TimeNs began_ns = first->second.began_ns;
-    if (began_ns < drops.last_ns || cluster_.kernel().now() - began_ns < patience.held_ns) continue;
+    if (began_ns < drops.last_ns || now() - began_ns < patience.held_ns) continue;
     found.add(
         topic,
         {Trouble::Kind::silent,
          absl::StrCat(
              "The subscription ", first->first.second, " has received nothing since it began at ",
-             moment_text(began_ns, cluster_.kernel().epoch()), ": ", topic,
-             " keeps no messages, and dropped ",
+             moment(began_ns), ": ", topic, " keeps no messages, and dropped ",
              drops.entries == 1 ? "1 earlier entry" : absl::StrCat(drops.entries, " earlier entries"), "."),
          {},
          began_ns});
@@ -307,7 +304,7 @@ void Subscribers::examine_deliveries(const Patience& patience, Findings& found) 
       };
       const bool is_wrong = !consumer.wrong_deliveries.empty();
       for (const auto& [number, note] : is_wrong ? consumer.wrong_deliveries : consumer.redeliveries) {
-        if (is_wrong || cluster_.kernel().now() - note.since_ns >= patience.held_ns) report(number, note, "");
+        if (is_wrong || now() - note.since_ns >= patience.held_ns) report(number, note, "");
       }
       for (const auto& [number, note] : consumer.advice) report(number, note, kAdvice);
     }
@@ -324,19 +321,18 @@ void Subscribers::examine(const Patience& patience, Findings& found) const {
     for (const auto& consumer : subscription.second.consumers) {
       for (const auto& entry : consumer.second.notes) {
         const Note& note = entry.second;
-        if ((consumer.second.has_received && !note.stands_alone) ||
-            cluster_.kernel().now() - note.since_ns < patience.held_ns)
+        if ((consumer.second.has_received && !note.stands_alone) || now() - note.since_ns < patience.held_ns)
           continue;
         found.affect(
             Trouble::Kind::silent, absl::StrCat(topic, "\n", name, "\n", consumer.first),
             {topic, entry.first},
             [&] {
-              return absl::StrCat("The ", subscriber_text(consumer.first), " of the subscription ", name,
-                                  consumer.second.has_received
-                                      ? " misses messages"
-                                      : " has received nothing since it subscribed at " +
-                                            moment_text(note.since_ns, cluster_.kernel().epoch()),
-                                  ": ", note.cause, ".");
+              return absl::StrCat(
+                  "The ", subscriber_text(consumer.first), " of the subscription ", name,
+                  consumer.second.has_received
+                      ? " misses messages"
+                      : " has received nothing since it subscribed at " + moment(note.since_ns),
+                  ": ", note.cause, ".");
             },
             note.since_ns);
       }

@@ -10,7 +10,6 @@
 #include "harness/core/diagnosis/mismatches.h"
 #include "harness/core/diagnosis/subscription_flows.h"
 #include "harness/core/diagnosis/trouble_history.h"
-#include "sim/cluster/cluster.h"
 
 namespace wt::pulsar {
 class Subscription;
@@ -20,10 +19,9 @@ struct Consumer;
 
 namespace wt::harness::diagnosis {
 
-class Subscribers final : public Observer {
+class Subscribers final : public Observer, Context {
  public:
-  Subscribers(cluster::Cluster& cluster, TroubleHistory& history, SubscriptionFlows& flows)
-      : cluster_(cluster), history_(history), flows_(flows) {}
+  Subscribers(const Context& context, SubscriptionFlows& flows) : Context(context), flows_(flows) {}
 
   // Notes how the attached consumers are doing. Those that leave are noted when they do.
   void observe(const broker::Partition& log, const pulsar::Subscription& subscription);
@@ -97,8 +95,6 @@ class Subscribers final : public Observer {
   static std::string cause_in_log(const broker::Partition& log, const pulsar::Subscription& subscription,
                                   const Past& past);
 
-  cluster::Cluster& cluster_;
-  TroubleHistory& history_;
   SubscriptionFlows& flows_;
   std::map<std::pair<std::string, std::string>, Past> subscriptions_;  // by topic and name
   std::map<std::pair<std::string, std::string>, Listing> listings_;    // by namespace and pattern

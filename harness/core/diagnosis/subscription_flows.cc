@@ -31,10 +31,6 @@ const char* command_text(pulsar::CommandType type) {
 
 }  // namespace
 
-std::string SubscriptionFlows::at(TimeNs time_ns) const {
-  return " at " + moment_text(time_ns, cluster_.kernel().epoch());
-}
-
 SubscriptionFlows::Key SubscriptionFlows::key_of(const broker::Partition& log, const std::string& name) {
   return {subject_key(log.identity().topic, log.identity().index), hash_text(name)};
 }
@@ -102,8 +98,7 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
       (move.to <= acks.mark() && !may_go_back && move.cause != Cause::inactivity))
     return;
   Flow& flow = flow_of(leader, name);
-  const TimeNs now_ns = cluster_.kernel().now();
-  Lapse lapse{std::max(acks.mark(), flow.end), move.to, "reset", "", now_ns};
+  Lapse lapse{std::max(acks.mark(), flow.end), move.to, "reset", "", now()};
   if (may_go_back) {
     flow.repeat.reset();
     flow.redeliveries.clear();
@@ -117,7 +112,7 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
       if (!shares_messages(subscription) || subscription.consumers().size() < 2) return;
       lapse.word = "seek";
       lapse.cause = absl::StrCat("one of its ", subscription.consumers().size(), " consumers sought entry ",
-                                 move.to, at(now_ns), ", which moves them all");
+                                 move.to, at(now()), ", which moves them all");
       break;
     case Cause::unstored_ack:
     case Cause::unstored_cumulative_ack:
@@ -125,15 +120,15 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
     case Cause::closed:
       return;
     case Cause::admin_reset:
-      lapse.cause = absl::StrCat("an administrator reset it to entry ", move.to, at(now_ns));
+      lapse.cause = absl::StrCat("an administrator reset it to entry ", move.to, at(now()));
       break;
     case Cause::admin_skip:
-      lapse.cause = "an administrator skipped or cleared its backlog" + at(now_ns);
+      lapse.cause = "an administrator skipped or cleared its backlog" + at(now());
       break;
     case Cause::trim:
       lapse.word = "deletion";
       lapse.cause =
-          absl::StrCat("retention or a deletion moved the start of the log to entry ", move.to, at(now_ns));
+          absl::StrCat("retention or a deletion moved the start of the log to entry ", move.to, at(now()));
       break;
     case Cause::admin_expiry:
     case Cause::time_to_live: {
@@ -141,15 +136,15 @@ void SubscriptionFlows::on_cursor_move(const events::CursorMove& move) {
       flow.expired_entries = {
           goes_on ? flow.expired_entries->from : acks.mark(), move.to, "expiry",
           absl::StrCat(
-              "expired unacknowledged", at(now_ns),
+              "expired unacknowledged", at(now()),
               move.cause == Cause::time_to_live ? ", by the TTL" : ", by an administrator's request"),
-          now_ns};
+          now()};
       return;
     }
     case Cause::inactivity:
       flow.own_expiry = {acks.mark(), acks.mark(), "expiry",
-                         absl::StrCat("it expired", at(now_ns), ", because it had no consumer for too long"),
-                         now_ns};
+                         absl::StrCat("it expired", at(now()), ", because it had no consumer for too long"),
+                         now()};
       return;
   }
   if (may_go_back && move.to < flow.end) {
@@ -169,7 +164,7 @@ void SubscriptionFlows::on_process_change(const events::ProcessChange& change) {
   for (auto& [key, flow] : flows_) {
     const auto cursor = flow.owner == change.process ? flow.cursor.lock() : nullptr;
     if (cursor == nullptr || !cursor->is_durable()) continue;
-    flow.owner_died_ns = cluster_.kernel().now();
+    flow.owner_died_ns = now();
     flow.acknowledged = {{cursor->acks().mark(), flow.first}};
     for (const auto& [first, end] : cursor->acks().ranges()) {
       if (flow.acknowledged.size() == kMostRanges) break;
@@ -293,13 +288,13 @@ void SubscriptionFlows::count_redelivery(Flow& flow, const broker::Partition& lo
   notes_.add(who,
              {Trouble::Kind::repeated,
               absl::StrCat(who, " has received entry ", ordinal, " of ", partition, " ", known.deliveries,
-                           " times, but its redelivery count was ", count, at(cluster_.kernel().now()),
+                           " times, but its redelivery count was ", count, at(now()),
                            ": the count starts again when ",
                            has_restarted ? "the topic is unloaded or moves"
                                          : "the last consumer leaves or a part of the batch is acknowledged",
                            ", so a dead letter comes late or never."),
               {log.identity()},
-              cluster_.kernel().now(),
+              now(),
               has_restarted ? "flow.repeated.unload" : "flow.repeated.count"});
 }
 

@@ -11,7 +11,6 @@
 
 #include "harness/core/diagnosis/flow_notes.h"
 #include "harness/core/diagnosis/trouble_history.h"
-#include "sim/cluster/cluster.h"
 #include "sim/faults/events.h"
 #include "sim/pulsar/events.h"
 #include "sim/pulsar/wire/command_types.h"
@@ -22,10 +21,9 @@ class Cursor;
 
 namespace wt::harness::diagnosis {
 
-class SubscriptionFlows final : public Observer {
+class SubscriptionFlows final : public Observer, Context {
  public:
-  SubscriptionFlows(cluster::Cluster& cluster, const TroubleHistory& history)
-      : cluster_(cluster), history_(history) {}
+  explicit SubscriptionFlows(const Context& context) : Context(context) {}
 
   // A consumer creates the subscription at that ordinal.
   void add_start(const broker::Partition& log, const std::string& name, std::int64_t start);
@@ -88,10 +86,7 @@ class SubscriptionFlows final : public Observer {
   void find_lost_acknowledgement(Flow& flow, std::int64_t ordinal) const;
   void count_redelivery(Flow& flow, const broker::Partition& log, const std::string& name,
                         std::int64_t ordinal, std::uint32_t count);
-  std::string at(TimeNs time_ns) const;
 
-  cluster::Cluster& cluster_;
-  const TroubleHistory& history_;
   FlowNotes notes_{entries_text};
   std::map<Key, Flow> flows_;
   // The commands that a rule has struck but that may still be handled, by connection and type.

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/core/diagnosis/trouble.h"
+#include "sim/cluster/cluster.h"
 
 namespace wt::harness::diagnosis {
 
@@ -85,6 +86,26 @@ struct TroubleHistory {
   bool links_hold_back = false;    // A response that has left its broker may never have arrived.
   TimeNs metadata_changed_ns = 0;  // No leader was elected later.
   std::int64_t first_loss = 0;     // The oracle's losses before this one precede a reset.
+};
+
+// What the parts of a diagnosis share. Each derives from it.
+class Context {
+ public:
+  Context(cluster::Cluster& cluster, TroubleHistory& history) : cluster_(cluster), history_(history) {}
+
+ protected:
+  TimeNs now() const { return cluster_.kernel().now(); }
+  std::string moment(TimeNs time_ns) const { return moment_text(time_ns, cluster_.kernel().epoch()); }
+  std::string at(TimeNs time_ns) const { return " at " + moment(time_ns); }
+  // Returns the subject's mishap, which happens now.
+  TroubleHistory::Mishap& mishap_of(const std::string& subject) {
+    TroubleHistory::Mishap& mishap = remembered(history_.mishaps, subject);
+    mishap.time_ns = now();
+    return mishap;
+  }
+
+  cluster::Cluster& cluster_;
+  TroubleHistory& history_;
 };
 
 }  // namespace wt::harness::diagnosis

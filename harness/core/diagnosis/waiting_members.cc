@@ -80,14 +80,12 @@ std::map<std::int32_t, WaitingMembers::Unread> WaitingMembers::unread_in(const s
   const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
   const auto shard = cluster::shard_with_group(cluster_, id);
   if (state == nullptr || shard == nullptr) return unread;
-  const kafka::OffsetStore::Topics* const commits = shard->offsets().find(id);
   for (std::int32_t number = 0; number < state->partition_count(); ++number) {
     const broker::Partition* const log = leader_log(cluster_, *state, number);
     if (log == nullptr || log->log_end_offset() == log->log_start_offset()) continue;
-    const bool has_commit =
-        commits != nullptr && commits->contains(topic) && commits->at(topic).contains(number);
-    const std::int64_t from = std::max(
-        {log->log_start_offset(), has_commit ? commits->at(topic).at(number).offset : 0, fetched_(id, *log)});
+    const kafka::CommittedOffset* const commit = shard->offsets().find(id, topic, number);
+    const std::int64_t from =
+        std::max({log->log_start_offset(), commit == nullptr ? 0 : commit->offset, fetched_(id, *log)});
     if (const std::optional<TimeNs> since_ns = unread_since(*log, from, false))
       unread[number] = {from, *since_ns};
   }
