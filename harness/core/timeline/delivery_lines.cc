@@ -10,9 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "harness/core/simulation/judge_clients.h"
 #include "harness/core/text/text.h"
-#include "sim/broker/isolation.h"
 #include "sim/cluster/deliveries/account.h"
-#include "sim/cluster/deliveries/watch.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness {
@@ -26,7 +24,7 @@ enum class News : std::uint8_t { idle_holder, repeated, skipped, split_key, unac
 struct DeliveryLine {
   std::string reader;
   News news = News::unacknowledged;
-  std::function<std::string()> text;  // Only the few lines that are shown look into the log.
+  std::function<std::string()> text;  // It is made only for the few lines that are shown.
   std::size_t place = 0;              // in the order of topics and partitions
   std::size_t turn = 0;               // among the lines of its reader with that news
 };
@@ -111,61 +109,14 @@ std::optional<News> news_of(const account::Reading& reading, TimeNs now_ns) {
   return std::nullopt;
 }
 
-// Returns the stretches of aborted records and their markers, or nothing if they are not all in memory.
-// Markers at the end count too.
-std::optional<account::Ranges> aborted_stretches(const broker::Partition& log, account::Range offsets) {
-  constexpr int kMostEntries = 10'000;
-  account::Ranges stretches;
-  std::int64_t at = offsets.first;
-  if (at < log.log_start_offset()) return std::nullopt;
-  if (log.transactions().aborted(at, offsets.end).empty()) return stretches;
-  std::int64_t records_end = at;
-  bool has_aborted = false;
-  for (int entries = 0; at < offsets.end; ++entries) {
-    const std::optional<formats::EntryHeader> header = cluster::cached_header(log, at, false);
-    if (!header || entries == kMostEntries) return std::nullopt;
-    at = header->next_offset();
-    if (!header->control) {
-      has_aborted = broker::is_hidden(log, *header, broker::TransactionKind::kafka);
-      if (!has_aborted) records_end = at;
-    }
-    if (has_aborted || (header->control && at >= offsets.end)) account::append(stretches, {records_end, at});
-  }
-  return stretches;
-}
-
-// A broker sends aborted records to a read_committed consumer too, which drops them. Returns whether the
-// reading is now free of them.
-bool leave_out_aborted(account::Reading& reading, cluster::Cluster& cluster) {
-  const account::Tracks::Map& tracks = cluster.delivery_watch().tracks().all();
-  const auto track = tracks.find(reading.key);
-  const broker::Partition* const log = cluster::leader_log(cluster, reading.key.topic, reading.key.partition);
-  if (track == tracks.end() || track->second.isolation != cluster::Isolation::read_committed ||
-      log == nullptr || reading.delivered.empty())
-    return true;
-  const std::optional<account::Ranges> aborted =
-      aborted_stretches(*log, {reading.delivered.front().first, reading.delivered.back().end});
-  if (!aborted) return false;
-  reading.delivered = account::without(reading.delivered, *aborted);
-  reading.unacknowledged = account::without(reading.unacknowledged, *aborted);
-  std::vector<account::RangeCounts::Run> repeated;
-  for (const auto& [range, times] : reading.repeated) {
-    for (const account::Range part : account::without({range}, *aborted)) repeated.push_back({part, times});
-  }
-  reading.repeated = std::move(repeated);
-  return true;
-}
-
-std::string reading_text(account::Reading reading, cluster::Cluster& cluster) {
-  const Kernel& kernel = cluster.kernel();
-  const bool is_exact = leave_out_aborted(reading, cluster);
+std::string reading_text(const account::Reading& reading, const Kernel& kernel) {
   std::vector<std::string> facts;
   const auto add = [&](const char* label, const account::Ranges& ranges) {
     if (!ranges.empty()) facts.push_back(label + positions_text(reading, ranges));
   };
   if (!reading.skipped.empty() && reading.skipped.front().first < reading.start)
     add("began at ", {{reading.start, reading.start + 1}});
-  add(is_exact ? "received " : "received the committed records among ", reading.delivered);
+  add(reading.may_list_aborted ? "received the committed records among " : "received ", reading.delivered);
   if (reading.delivered.empty()) facts.emplace_back("received nothing");
   if (!reading.repeated.empty()) facts.push_back(repeats_text(reading));
   add("skipped ", reading.skipped);
@@ -224,7 +175,7 @@ std::vector<std::string> delivery_lines(cluster::Cluster& cluster) {
     const std::optional<News> news = news_of(reading, cluster.kernel().now());
     if (news && is_users(reading.key.name, reading.key.topic))
       lines.push_back({reader_text(reading.key.kind, reading.key.name), *news,
-                       [&] { return reading_text(reading, cluster); }});
+                       [&] { return reading_text(reading, cluster.kernel()); }});
   }
   for (const account::SplitKey& split : all.split_keys) {
     if (is_users(split.reader, split.topic))

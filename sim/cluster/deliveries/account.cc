@@ -49,6 +49,43 @@ GroupState state_of(const Cluster& cluster, const GroupView& group) {
   return state;
 }
 
+// What a broker sends to a read_committed consumer of one log, and the consumer drops.
+struct Aborted {
+  Ranges ranges{};  // with the markers around them
+  Range unknown{};  // It may have further ones.
+};
+
+// It goes backwards, because a leader has the latest entries in memory.
+Aborted aborted_in(const broker::Partition& log) {
+  constexpr int kMostEntries = 10'000;
+  std::int64_t at = log.high_watermark();
+  const auto transactions = log.transactions().aborted(log.log_start_offset(), at);
+  if (transactions.empty()) return {};
+  const std::int64_t first =
+      std::ranges::min(transactions, {}, &broker::AbortedTransaction::first_offset).first_offset;
+  Aborted found{.unknown = {first, first}};
+  std::int64_t next_record = at;
+  bool has_aborted = false;
+  for (int entries = 0; entries < kMostEntries && found.ranges.size() < RangeCounts::kMostRuns; ++entries) {
+    const bool is_done = at <= log.log_start_offset() || next_record <= first;
+    const auto header = is_done ? std::nullopt : cached_header(log, at - 1, false);
+    if (!header) break;
+    at = std::min(at - 1, header->base_offset);
+    if (!header->control) {
+      const bool is_hidden = broker::is_hidden(log, *header, broker::TransactionKind::kafka);
+      if (is_hidden && !has_aborted) found.ranges.push_back({at, next_record});
+      if (!is_hidden) next_record = at;
+      has_aborted = is_hidden;
+    }
+    if (has_aborted) found.ranges.back().first = at;
+  }
+  std::ranges::reverse(found.ranges);
+  for (const broker::AbortedTransaction& one : transactions) {
+    if (one.first_offset < at) found.unknown.end = std::min(at, one.marker_offset);
+  }
+  return found;
+}
+
 class Accountant {
  public:
   Accountant(Cluster& cluster, const Filter& filter) : cluster_(cluster), filter_(filter) {}
@@ -105,7 +142,30 @@ class Accountant {
         add_subscription(reading);
         break;
     }
+    if (isolation_ == Isolation::read_committed && log_ != nullptr && !reading.delivered.empty())
+      leave_out_aborted(reading);
     return reading;
+  }
+
+  void leave_out_aborted(Reading& reading) {
+    // The readers of a partition follow each other, so each log is searched once.
+    if (std::exchange(searched_log_, log_) != log_) aborted_ = aborted_in(*log_);
+    const Range all{reading.delivered.front().first, reading.delivered.back().end};
+    reading.may_list_aborted =
+        all.first < log_->log_start_offset() ||
+        std::max(all.first, aborted_.unknown.first) < std::min(all.end, aborted_.unknown.end);
+    if (reading.may_list_aborted || without({all}, aborted_.ranges) == Ranges{all}) return;
+    // Beside such gaps, a marker at the end would look like a record.
+    std::int64_t end = all.end;
+    Ranges dropped = aborted_.ranges;
+    std::erase_if(dropped, [end](Range one) { return one.first >= end; });
+    while (end > dropped.back().end && !has_record({end - 1, end})) --end;
+    append(dropped, {end, all.end});
+    reading.delivered = without(reading.delivered, dropped);
+    reading.unacknowledged = without(reading.unacknowledged, dropped);
+    for (const auto& [range, times] : std::exchange(reading.repeated, {})) {
+      for (const Range part : without({range}, dropped)) reading.repeated.push_back({part, times});
+    }
   }
 
   // A range of transaction markers, or of aborted records that the reader drops, is nothing to account for.
@@ -248,6 +308,8 @@ class Accountant {
   std::map<std::string, GroupState> groups_;
   std::string viewed_topic_;
   std::map<Place, SubscriptionView> subscriptions_;  // of that topic, by name and partition
+  const broker::Partition* searched_log_ = nullptr;
+  Aborted aborted_;  // of that log
   // These belong to the reading that is being made.
   const broker::Partition* log_ = nullptr;
   Isolation isolation_ = Isolation::read_uncommitted;

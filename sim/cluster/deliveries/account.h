@@ -30,6 +30,7 @@ struct Reading {
   Ranges waiting{};
   std::vector<Holder> holders{};
   bool is_complete = true;
+  bool may_list_aborted = false;  // The log no longer tells which records its consumer has dropped.
 };
 
 // A key that one reader has received at several consumers, or else from several partitions.

@@ -291,6 +291,51 @@ TEST_CASE("a subscription that has jumped over a message says so") {
              StartsWith("subscription mail, orders-0: received entry 0; skipped entry 1; held"));
 }
 
+TEST_CASE("a read_committed consumer has not received the aborted records that it has dropped") {
+  using cluster::deliveries::Ranges;
+  DeliveryRig rig(GENERATE(false, true));
+  rig.add_producer("old");
+  for (const char* const end : {"commit_transaction", "abort_transaction", "commit_transaction"}) {
+    rig.tell("old", "begin_transaction");
+    rig.send();
+    rig.tell("old", end);
+  }
+  for (const char* const isolation : {"read_committed", "read_uncommitted"}) {
+    rig.add(isolation, absl::StrCat(R"("kafka_consumer":{"topics":["orders"],"group":")", isolation,
+                                    R"(","isolation":")", isolation, "\"}"));
+    rig.pass(4);
+    rig.tell(isolation, "poll");
+  }
+  const auto reading = [&rig](const std::string& group) {
+    return cluster::deliveries::account_of(rig.simulated.cluster(), {group}).readings.at(0);
+  };
+  const Ranges committed{{0, 1}, {4, 5}};
+  CHECK(reading("read_committed").delivered == committed);
+  CHECK(reading("read_committed").unacknowledged == committed);
+  CHECK(reading("read_committed").skipped.empty());
+  CHECK(reading("read_uncommitted").delivered.size() == 1);
+  CHECK_THAT(rig.lines().at(0), Contains("received offsets 0 and 4; has not committed offsets 0 and 4"));
+
+  rig.tell("read_committed", "seek", R"("topic":"orders","offset":0)");
+  rig.tell("read_committed", "poll");
+  CHECK_THAT(rig.lines().at(0), Contains("offsets 0 and 4 came twice"));
+}
+
+TEST_CASE("beyond its limit of aborted ranges, the account says that it lists more than was received") {
+  DeliveryRig rig;
+  rig.add_producer("old");
+  for (std::size_t i = 0; i <= cluster::deliveries::RangeCounts::kMostRuns; ++i) {
+    rig.write();
+    rig.tell("old", "begin_transaction");
+    rig.send();
+    rig.tell("old", "abort_transaction");
+  }
+  rig.add("c", R"("kafka_consumer":{"topics":["orders"],"group":"g","isolation":"read_committed"})");
+  rig.pass(4);
+  rig.tell("c", "poll", R"("count":257)");
+  CHECK_THAT(rig.only_line(), Contains("received the committed records among offsets 0 to "));
+}
+
 TEST_CASE("a subscription that began behind an aborted transaction has skipped nothing") {
   DeliveryRig rig;
   rig.run("add_client",
