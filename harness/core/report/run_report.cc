@@ -230,6 +230,10 @@ std::string run_as_json(const ObservedRun& run, const std::vector<const Timeline
           texts.index(outcome_text(*event)), flags}) {
       rows.raw(",").number(value);
     }
+    if (event->lost_first < event->lost_end) {
+      rows.raw(",").number(texts.index(event->topic + "-" + std::to_string(event->partition)));
+      rows.raw(",").number(event->lost_first).raw(",").number(event->lost_end - 1);
+    }
     rows.raw("]");
   }
   Text out;

@@ -39,8 +39,14 @@ struct Changes {
   std::vector<std::string> topics;
   std::vector<std::string> leaders;
   std::vector<std::string> internal_leaders;
+  std::string topics_gist;
+  std::string topic_names;
 
   void add(const controller::TopicState* before, const controller::TopicState* now) {
+    if (before == nullptr || now == nullptr) {
+      absl::StrAppend(&topics_gist, now == nullptr ? 0 : now->partition_count(), " ");
+      absl::StrAppend(&topic_names, (now == nullptr ? before : now)->name, " ");
+    }
     if (now == nullptr) return topics.push_back(before->name + " is deleted");
     if (before == nullptr) {
       return topics.push_back(now->name + " is created, " + counted(now->partition_count(), "partition"));
@@ -70,9 +76,11 @@ std::string joined_sentences(const std::vector<std::string>& sentences) {
 }  // namespace
 
 TimelineEvent& add_log_event(EventList& events, const broker::Partition& log, const std::string& what) {
-  return events
-      .add(Kind::topic, absl::StrCat("broker ", log.identity().broker), log.identity().name() + " " + what)
-      .concerns(log.identity().topic, log.identity().index);
+  const broker::PartitionIdentity& place = log.identity();
+  TimelineEvent& event =
+      events.add(Kind::topic, absl::StrCat("broker ", place.broker), place.name() + " " + what);
+  event.key.is_by_server = true;
+  return event.concerns(place.topic, place.index).means(what);
 }
 
 void ClusterEvents::add_process(ProcessId process, std::string_view what, bool failed) {
@@ -151,6 +159,7 @@ void ClusterEvents::on_append_fenced(const events::AppendFenced& fence) {
                                         " from leader epoch ", fence.leader_epoch);
   events_.add(Kind::broker, absl::StrCat("broker ", place.broker), what)
       .concerns(place.topic, place.index)
+      .means(absl::StrCat("fenced ", fence.leader_epoch))
       .failed = true;
 }
 
@@ -187,16 +196,21 @@ void ClusterEvents::on_log_loss(const events::LogLoss& lost) {
   const std::string who = diagnosis::server_name(cluster_.kernel(), lost.server);
   const std::string what =
       (lost.has_grown ? "still acts as the leader, so " : "") + diagnosis::loss_text(lost.loss);
+  const auto describe = [&](TimelineEvent& event) {
+    event.what = printable(what);
+    event.concerns(lost.loss.topic, lost.loss.partition).failed = true;
+    event.lost_first = lost.loss.begin;
+    event.lost_end = lost.loss.end;
+    event.means(absl::StrCat("lost ", lost.loss.begin, " ", lost.loss.end));
+  };
   // A run of appends is one event, unless somebody may have printed that event already.
   if (lost.has_grown && lost.number == last_loss_ && events_.all().back().id == last_loss_event_) {
     const TimelineEvent& last = events_.all().back();
-    if (last.who == who && (faults_only_ || last.time_ns == cluster_.kernel().now())) {
-      events_.change(last_loss_event_)->what = printable(what);
-      return;
-    }
+    if (last.who == who && (faults_only_ || last.time_ns == cluster_.kernel().now()))
+      return describe(*events_.change(last_loss_event_));
   }
-  TimelineEvent& event = events_.add(Kind::broker, who, what).concerns(lost.loss.topic, lost.loss.partition);
-  event.failed = true;
+  TimelineEvent& event = events_.add(Kind::broker, who, what);
+  describe(event);
   last_loss_ = lost.number;
   last_loss_event_ = event.id;
 }
@@ -213,11 +227,13 @@ void ClusterEvents::compare_metadata() {
   }
   image_ = std::move(now);
   if (!changes.topics.empty() && !faults_only_)
-    events_.add(Kind::topic, "controller", joined_sentences(changes.topics));
+    events_.add(Kind::topic, "controller", joined_sentences(changes.topics))
+        .means(changes.topics_gist, changes.topic_names);
   // Only the first few are named, and those should be the user's partitions.
   std::ranges::move(changes.internal_leaders, std::back_inserter(changes.leaders));
   if (changes.leaders.empty()) return;
-  events_.add(Kind::leader, "controller", joined_sentences(changes.leaders));
+  // The seed decides which partitions a broker has led.
+  events_.add(Kind::leader, "controller", joined_sentences(changes.leaders)).means("");
 }
 
 }  // namespace wt::harness::timeline

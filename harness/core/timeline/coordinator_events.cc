@@ -39,13 +39,16 @@ void CoordinatorEvents::on_group_change(const events::GroupChange& change) {
   std::string what = change.kind == Change::empty ? "is empty" : "rebalances";
   if (change.kind == Change::stable) what = absl::StrCat("is stable, generation ", change.epoch);
   if (change.kind == Change::new_epoch) absl::StrAppend(&what, ", epoch ", change.epoch);
+  std::string actor;
   if (const std::string member(change.member); !member.empty()) {
     std::string& name = diagnosis::remembered(client_names_, member);
     if (name.empty()) name = name_of_member(*group, member);
-    const char* const departs = change.kind == Change::left ? " leaves" : " times out";
-    what = (name.empty() ? "a member" : name) + (change.kind == Change::joined ? " joins" : departs);
+    actor = name.empty() ? "a member " : name + " ";
+    const char* const departs = change.kind == Change::left ? "leaves" : "times out";
+    what = change.kind == Change::joined ? "joins" : departs;
   }
-  events_.add(Kind::group, "group " + id, what).rare = change.kind == Change::timed_out;
+  events_.add(Kind::group, "group " + id, actor + what).means(what, actor).rare =
+      change.kind == Change::timed_out;
 }
 
 void CoordinatorEvents::on_offset_expiry(const events::OffsetExpiry& expiry) {
@@ -55,7 +58,7 @@ void CoordinatorEvents::on_offset_expiry(const events::OffsetExpiry& expiry) {
     event = &events_.add(Kind::group, who,
                          absl::StrCat("loses its committed offset ", expiry.offset, " of ",
                                       std::string(expiry.topic), "-", expiry.partition));
-    event->concerns(expiry.topic, expiry.partition).rare = true;
+    event->concerns(expiry.topic, expiry.partition).means(absl::StrCat("expiry ", expiry.offset)).rare = true;
     expiry_event_ = event->id;
     expired_offsets_ = 0;
   }
@@ -75,7 +78,7 @@ void CoordinatorEvents::on_dead_letters(const events::DeadLetters& letters) {
           ? absl::StrCat(letters.is_in_doubt() ? "may have dropped " : "drops ", which, ", meant for ", topic)
           : absl::StrCat("writes ", which, " to ", topic));
   event.concerns(letters.source.topic, letters.source.index).rare = true;
-  event.failed = failed;
+  event.means(absl::StrCat("dead letters ", letters.offset, " ", letters.records), topic).failed = failed;
   if (failed) event.result = kafka::error_name(letters.error);
 }
 
@@ -101,7 +104,7 @@ void CoordinatorEvents::on_stale_producer(const events::StaleProducer& stale) {
   TimelineEvent& event = events_.add(
       Kind::request, request.client_id.empty() ? "(no name)" : request.client_id,
       absl::StrCat(request.request.api->name, " of transaction ", std::string(stale.transactional_id)));
-  event.api = request.request.api->name;
+  event.means("", stale.transactional_id).api = request.request.api->name;
   event.broker = request.broker.id();
   event.result = kafka::error_name(stale.error);
   event.failed = true;

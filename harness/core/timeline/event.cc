@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/core/text/text.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::harness {
 namespace {
@@ -34,6 +35,12 @@ double in_ms(DurationNs duration_ns) {
 TimelineEvent& TimelineEvent::concerns(std::string_view its_topic, std::int32_t its_partition) {
   topic = its_topic;
   partition = topic.empty() ? -1 : its_partition;
+  return *this;
+}
+
+TimelineEvent& TimelineEvent::means(std::string_view gist, std::string_view subject) {
+  key.what = hash_text(gist);
+  key.subject = hash_text(subject);
   return *this;
 }
 
@@ -113,6 +120,7 @@ TimelineEvent& EventList::add(Kind kind, std::string_view who, std::string_view 
   event.time_ns = kernel_.now();
   event.who = printable(who);
   event.what = printable(what);
+  event.means(what).key.is_by_server = kind == Kind::broker || kind == Kind::schema;
   return add(std::move(event));
 }
 

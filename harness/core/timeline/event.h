@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +30,14 @@ struct TimelineEvent {
     warning,
     replay,
   };
+  // With `kind`, `api` and `partition`, it finds the same event in a run with another seed. That has other
+  // servers in each role, and its test may have drawn other names.
+  struct Key {
+    std::uint64_t what = 0;                 // a hash of what has happened, without names and servers
+    std::optional<std::uint64_t> result{};  // the same, unless the text of the result has none
+    std::uint64_t subject = 0;              // a hash of the names besides `who` and `topic`
+    bool is_by_server = false;              // Otherwise `who` is a name too.
+  };
   std::uint64_t id = 0;       // from 1, in the order of the list
   std::uint64_t changed = 0;  // the number of the list's change that last touched it
   Kind kind = Kind::request;
@@ -53,8 +62,13 @@ struct TimelineEvent {
   TimeNs last_ns = 0;
   std::string request;  // Both are JSON, and only kept with TimelineOptions::in_full.
   std::string response;
+  Key key;
+  std::int64_t lost_first = 0;  // The partition has lost the offsets from here to before `lost_end`.
+  std::int64_t lost_end = 0;
 
   TimelineEvent& concerns(std::string_view its_topic, std::int32_t its_partition);
+  // Sets the key of an event whose `what` has a name or a server in it.
+  TimelineEvent& means(std::string_view gist, std::string_view subject = {});
 };
 
 std::string_view kind_name(TimelineEvent::Kind kind);

@@ -123,8 +123,10 @@ void PulsarEvents::on_pulsar_arrival(const events::PulsarArrival& event) {
   line.api = api_of(event.frame.type);
   line.concerns(subject.topic, subject.partition);
   line.what = command_name(event.frame.type);
+  const std::string content = content_of(message);
+  line.means(content, subject.subscription);
   const char* separator = " ";
-  for (const std::string& part : {place, content_of(message), transaction_of(command)}) {
+  for (const std::string& part : {place, content, transaction_of(command)}) {
     if (!part.empty()) line.what += std::exchange(separator, ", ") + printable(part);
   }
   line.routine = is_routine(command.type);
@@ -168,7 +170,7 @@ void PulsarEvents::on_fault_hit(const events::FaultHit& event) {
       events_.add(TimelineEvent::Kind::request, site.client_id.empty() ? kNoName : site.client_id,
                   place.empty() ? name : name + " " + place);
   line.api = api_of(site.api_key);
-  line.concerns(site.topic, site.partition);
+  line.concerns(site.topic, site.partition).means("", site.group);
   line.broker = site.broker;
   line.took_ns = 0;
 }
@@ -226,7 +228,7 @@ void PulsarEvents::add_notice(std::int32_t broker, std::uint64_t connection, con
       events_.add(TimelineEvent::Kind::request, client.name.empty() ? kNoName : client.name,
                   "gets " + command_name(notice.type) + " " + client.place);
   event.api = api_of(notice.type);
-  event.concerns(client.topic, client.partition);
+  event.concerns(client.topic, client.partition).means("notice", client.place);
   event.broker = broker;
   event.took_ns = 0;
   if (in_full_) event.response = details_of(message);

@@ -8,6 +8,7 @@
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/server/seen_request.h"
 #include "sim/kafka/wire/trace_text.h"
+#include "sim/kernel/hash.h"
 #include "sim/network/events.h"
 
 namespace wt::harness::timeline {
@@ -50,7 +51,8 @@ void RequestEvents::on_kafka_arrival(const events::KafkaArrival& arrival) {
   event.time_ns = seen.time_ns;
   event.broker = seen.broker;
   event.api = arrival.request.request.api->name;
-  event.concerns(seen.topic, seen.partition);
+  event.concerns(seen.topic, seen.partition)
+      .means(waiting.request.gist, seen.group + "\n" + seen.transactional_id);
   event.finds_way = waiting.request.finds_way;
   event.who = seen.client_id.empty() ? "(no name)" : printable(seen.client_id);
   if (const int instance = instances_.of_request(seen, body); instance > 1)
@@ -89,6 +91,7 @@ void RequestEvents::take_response(const kafka::RequestContext& request, const sc
   if (!response.request.empty()) event.what = printable(response.request);
   if (response.place) event.concerns(response.place->first, response.place->second);
   event.result = printable(response.text);
+  event.key.result = hash_text(response.gist.value_or(response.text));
   event.failed = response.failed;
   event.routine = response.routine && !found.mapped().is_struck;
   // Every consumer that closes has a Fetch under way, so the end of a routine request is no failure.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/trouble.h"
 #include "harness/core/text/text.h"
 #include "sim/clients/request_traits.h"
@@ -71,6 +72,13 @@ std::string committed_text(const std::vector<wt::traffic::Offset>& offsets) {
   return text + and_more(offsets.size(), kMostOffsets);
 }
 
+std::string committed_gist(const std::vector<wt::traffic::Offset>& offsets) {
+  std::string gist;
+  for (const wt::traffic::Offset& one : offsets)
+    absl::StrAppend(&gist, one.place.second, ":", one.offset, " ");
+  return gist;
+}
+
 // What a response says about each partition that has news, so that no outcome stands beside another's name.
 class PartitionNews {
  public:
@@ -90,8 +98,11 @@ class PartitionNews {
     if (items_.size() == 1) return out;
     const std::size_t named = std::min(kMostNamed, items_.size());
     std::string text;
-    for (std::size_t i = 0; i < named; ++i)
+    std::string& gist = out.gist.emplace(std::to_string(items_.size()));
+    for (std::size_t i = 0; i < named; ++i) {
       text += (i == 0 ? "" : "; ") + items_[i].second + " in " + place_text(items_[i].first);
+      absl::StrAppend(&gist, " ", items_[i].first.second, ":", items_[i].second);
+    }
     out.text = text + and_more(items_.size(), named);
     return out;
   }
@@ -159,13 +170,15 @@ ResponsePhrase synced(const SyncGroupResponse& response) {
   if (!assignment) return {};
   constexpr std::size_t kMostListed = 4;
   std::string text;
+  std::string gist;
   std::size_t count = 0;
   for (const ConsumerProtocolTopic& topic : assignment->assigned_partitions) {
     for (const std::int32_t number : topic.partitions) {
+      absl::StrAppend(&gist, number, " ");
       if (++count <= kMostListed) text += (text.empty() ? "" : ", ") + place_text({topic.topic, number});
     }
   }
-  return {text.empty() ? "no partition" : text + and_more(count, kMostListed)};
+  return {.text = text.empty() ? "no partition" : text + and_more(count, kMostListed), .gist = gist};
 }
 
 }  // namespace
@@ -186,6 +199,7 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
     const std::vector<wt::traffic::Send> sends = wt::traffic::sends_in(body, names);
     for (const wt::traffic::Send& send : sends) out.records += content_of(send.batches()).records;
     out.text += and_more(sends.size(), 1) + ", " + counted(out.records, "record");
+    out.gist = absl::StrCat(sends.size(), " ", out.records);
     out.one_way = produce->acks == 0;
   } else if (const auto* fetch = body.get<FetchRequest>()) {
     std::size_t count = 0;
@@ -196,6 +210,7 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   } else if (const auto commit = wt::traffic::commit_in(body, names); commit && !commit->offsets.empty()) {
     if (!commit->producer) out.text += " at " + std::to_string(commit->offsets.front().offset);
     if (commit->producer || commit->offsets.size() > 1) offsets = committed_text(commit->offsets);
+    out.gist = committed_gist(commit->offsets);
   }
   if (!seen.group.empty()) out.text += " of group " + seen.group;
   if (!seen.transactional_id.empty()) out.text += " of transaction " + seen.transactional_id;
@@ -203,8 +218,10 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   if (const auto* leave = body.get<LeaveGroupRequest>();
       leave != nullptr && !leave->members.empty() && leave->members[0].reason)
     out.text += " (" + diagnosis::shortened_in_middle(*leave->members[0].reason, 255) + ")";
-  if (const auto end = wt::traffic::transaction_end_in(body))
-    out.text += end->commits ? ": commit" : ": abort";
+  if (const auto end = wt::traffic::transaction_end_in(body)) {
+    out.gist = end->commits ? "commit" : "abort";
+    out.text += ": " + out.gist;
+  }
   return out;
 }
 
@@ -225,9 +242,11 @@ ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPh
     out.text = "generation " + std::to_string(join->generation_id);
   if (const auto* sync = body.get<SyncGroupResponse>()) out = synced(*sync);
   if (const auto* committed = body.get<OffsetFetchResponse>()) {
-    out.text = committed_text(committed->groups.empty()
-                                  ? wt::traffic::offsets_in(committed->topics, names)
-                                  : wt::traffic::offsets_in(committed->groups[0].topics, names));
+    const auto offsets = committed->groups.empty()
+                             ? wt::traffic::offsets_in(committed->topics, names)
+                             : wt::traffic::offsets_in(committed->groups[0].topics, names);
+    out.text = committed_text(offsets);
+    out.gist = committed_gist(offsets);
   }
   if (const auto* listed = body.get<ListOffsetsResponse>();
       listed != nullptr && listed->topics.size() == 1 && listed->topics[0].partitions.size() == 1)
@@ -242,6 +261,7 @@ ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPh
     const std::int32_t node =
         coordinator->coordinators.empty() ? coordinator->node_id : coordinator->coordinators[0].node_id;
     out.text = "broker " + std::to_string(node);
+    out.gist = "";
   }
   out.routine = request.routine;
   return out;

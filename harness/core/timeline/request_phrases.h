@@ -11,6 +11,7 @@ namespace wt::harness::timeline {
 
 struct RequestPhrase {
   std::string text;
+  std::string gist;  // the numbers and decisions in the text, for TimelineEvent::Key
   std::string group;
   std::int64_t records = 0;  // that the request writes
   bool routine = false;      // Clients repeat it while nothing happens.
@@ -26,6 +27,7 @@ struct ResponsePhrase {
   bool routine = false;   // It belongs to a routine request and has no news.
   std::string request{};  // It replaces the text of a fetch, and names the partitions that had news.
   std::optional<wt::traffic::Place> place{};  // It is the first partition with an error, or else with news.
+  std::optional<std::string> gist{};          // It stands for a text with names or servers in it.
 };
 ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request,
                                  const wt::traffic::FetchPositions& positions,

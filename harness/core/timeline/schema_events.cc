@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "harness/core/diagnosis/log_facts.h"
 #include "harness/core/text/text.h"
 
@@ -68,8 +69,12 @@ SchemaPhrase phrase_of(const events::PulsarSchemaChange& change) {
   return {"the schemas of " + topic + " are deleted"};
 }
 
-void add_schema_event(EventList& events, std::string_view server, const SchemaPhrase& phrase) {
+template <class Change>
+void add_schema_event(EventList& events, std::string_view server, const Change& change,
+                      std::string_view subject) {
+  const SchemaPhrase phrase = phrase_of(change);
   TimelineEvent& event = events.add(TimelineEvent::Kind::schema, server, phrase.what);
+  event.means(absl::StrCat(static_cast<int>(change.kind), " ", change.version), subject).key.result = 0;
   event.failed = phrase.rejection.has_value();
   event.result = printable(phrase.rejection.value_or(""));
 }
@@ -77,11 +82,11 @@ void add_schema_event(EventList& events, std::string_view server, const SchemaPh
 }  // namespace
 
 void SchemaEvents::on_registry_change(const events::RegistryChange& change) {
-  add_schema_event(events_, "registry", phrase_of(change));
+  add_schema_event(events_, "registry", change, change.subject);
 }
 
 void SchemaEvents::on_pulsar_schema_change(const events::PulsarSchemaChange& change) {
-  add_schema_event(events_, diagnosis::server_name(kernel_, change.server), phrase_of(change));
+  add_schema_event(events_, diagnosis::server_name(kernel_, change.server), change, change.topic);
 }
 
 }  // namespace wt::harness::timeline

@@ -19,6 +19,7 @@
 #include "harness/core/timeline/schema_events.h"
 #include "harness/core/timeline/topic_events.h"
 #include "sim/cluster/commands/command.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::harness {
 
@@ -31,6 +32,15 @@ std::string skipped_text(DurationNs duration_ns) {
   const std::int64_t ms = duration_ns / kMillisecond_ns;
   if (ms % 1000 == 0) return absl::StrCat(ms / 1000, " s");
   return ms < 10'000 ? absl::StrCat(ms, " ms") : seconds_text(duration_ns) + " s";
+}
+
+// Its message and its records may have drawn names in them.
+void set_key_of_outcome(TimelineEvent* event, const cluster::json::object& response) {
+  if (event == nullptr) return;
+  event->key.result = hash_text(absl::StrCat(
+      json_access::text_at(json_access::member(response, "error"), "code"), " ",
+      json_access::number_at(response, "base_offset", -1), " ", json_access::number_at(response, "entry", -1),
+      " ", json_access::items(json_access::member(response, "records")).size()));
 }
 
 }  // namespace
@@ -71,7 +81,7 @@ Timeline::Timeline(cluster::Cluster& cluster, const TimelineOptions& options)
       writers_(std::make_unique<Writers>(cluster, events_, options)) {
   writers_->attach(cluster_.kernel().observers(), false);
   warning_observer_ = cluster_.kernel().warnings().observe([this](const Warning& warning) {
-    events_.add(TimelineEvent::Kind::warning, "warning", warning.message);
+    events_.add(TimelineEvent::Kind::warning, "warning", warning.message).means("", warning.name);
   });
   if (options.requests) follow_requests();
 }
@@ -114,7 +124,9 @@ cluster::json::array Timeline::cut_links() const {
 
 std::uint64_t Timeline::add_command(const cluster::json::object& call) {
   const CommandPhrase phrase = describe_command(call);
-  return events_.add(TimelineEvent::Kind::call, phrase.who, phrase.what).id;
+  return events_.add(TimelineEvent::Kind::call, phrase.who, phrase.what)
+      .means(json_access::text_at(call, "do"), phrase.what)
+      .id;
 }
 
 void Timeline::set_outcome(std::uint64_t event, std::string_view outcome, bool failed) {
@@ -139,7 +151,7 @@ void Timeline::end_advance(const Advance& advance) {
   const std::string passed = skipped_text(now_ns - began_ns);
   if (TimelineEvent* const event = events_.change(advance.event)) {
     event->what = "skips " + passed;
-    event->rare = true;
+    event->means(event->what).rare = true;
   }
   // The first event may have been printed or dropped by now.
   const std::string what = "is stopped after " + passed + " of " + skipped_text(advance.by_ns);
@@ -205,6 +217,7 @@ void Timeline::on_executed(std::string_view response) {
   const StatusOr<cluster::json::object> fields = cluster::parse_object(response);
   if (!fields.ok()) return;
   set_outcome(command_event_, describe_outcome(*fields), failed);
+  set_key_of_outcome(events_.change(command_event_), *fields);
   constexpr std::size_t kMostPending = 1000;
   if (fields->contains("pending"))
     pending_events_[json_access::number_at<std::uint64_t>(*fields, "pending")] = command_event_;
@@ -217,8 +230,10 @@ void Timeline::complete_commands() {
     const StatusOr<cluster::json::object> fields = cluster::parse_object(
         simulated_->query(absl::StrCat(R"({"get":"operation","id":)", pending.first, "}")));
     // The cluster keeps only its latest responses.
-    if (fields.ok() && json_access::text_at(json_access::member(*fields, "error"), "code") != "not_found")
+    if (fields.ok() && json_access::text_at(json_access::member(*fields, "error"), "code") != "not_found") {
       set_outcome(pending.second, describe_outcome(*fields), fields->contains("error"));
+      set_key_of_outcome(events_.change(pending.second), *fields);
+    }
     return true;
   });
 }

@@ -35,20 +35,26 @@ void TopicEvents::on_pulsar_fence(const events::PulsarFence& fence) {
   bool& is_fenced = diagnosis::remembered(is_fenced_, partition + " " + std::string(fence.producer));
   if (std::exchange(is_fenced, true) && fence.successor.empty()) return;
   const std::string what = "is fenced on " + partition + " by " + diagnosis::successor_text(fence.successor);
-  in_partition(events_.add(TimelineEvent::Kind::topic, fence.producer, what), fence.leader).failed = true;
+  in_partition(events_.add(TimelineEvent::Kind::topic, fence.producer, what), fence.leader)
+      .means("fenced", fence.successor)
+      .failed = true;
 }
 
 void TopicEvents::on_deduplicated_publish(const events::DeduplicatedPublish& publish) {
   const std::string what = absl::StrCat("sends sequence id ", publish.sequence_id, " to ",
                                         publish.leader.identity().name(), ", which drops it as a duplicate");
-  in_partition(events_.add(TimelineEvent::Kind::topic, publish.producer, what), publish.leader).rare = true;
+  in_partition(events_.add(TimelineEvent::Kind::topic, publish.producer, what), publish.leader)
+      .means(absl::StrCat("duplicate ", publish.sequence_id))
+      .rare = true;
 }
 
 void TopicEvents::on_unsubscription(const events::Unsubscription& removal) {
   const std::string what = absl::StrCat("is deleted from ", removal.leader.identity().name(),
                                         " by an unsubscribe, with a backlog of ", removal.backlog);
   const std::string who = "subscription " + std::string(removal.subscription);
-  in_partition(events_.add(TimelineEvent::Kind::group, who, what), removal.leader).rare = true;
+  in_partition(events_.add(TimelineEvent::Kind::group, who, what), removal.leader)
+      .means(absl::StrCat("deleted ", removal.backlog))
+      .rare = true;
 }
 
 void TopicEvents::on_cursor_move(const events::CursorMove& move) {
@@ -57,17 +63,20 @@ void TopicEvents::on_cursor_move(const events::CursorMove& move) {
   const std::string what =
       absl::StrCat("expires in ", move.leader.identity().name(),
                    " for lack of a consumer, with a backlog of ", move.subscription.backlog());
-  in_partition(events_.add(TimelineEvent::Kind::group, "subscription " + name, what), move.leader).rare =
-      true;
+  in_partition(events_.add(TimelineEvent::Kind::group, "subscription " + name, what), move.leader)
+      .means(absl::StrCat("expired ", move.subscription.backlog()))
+      .rare = true;
 }
 
 void TopicEvents::on_pulsar_compaction(const events::PulsarCompaction& compaction) {
-  const std::string what =
-      std::string(compaction.topic) +
-      (compaction.is_unreadable ? " has a compacted copy that cannot be read"
-                                : absl::StrCat(" is compacted before entry ", compaction.end_ordinal));
-  events_.add(TimelineEvent::Kind::topic, diagnosis::server_name(kernel_, compaction.server), what).failed =
-      compaction.is_unreadable;
+  const std::string what = compaction.is_unreadable
+                               ? " has a compacted copy that cannot be read"
+                               : absl::StrCat(" is compacted before entry ", compaction.end_ordinal);
+  TimelineEvent& event =
+      events_.add(TimelineEvent::Kind::topic, diagnosis::server_name(kernel_, compaction.server),
+                  std::string(compaction.topic) + what);
+  event.means(what, compaction.topic).failed = compaction.is_unreadable;
+  event.key.is_by_server = true;
 }
 
 void TopicEvents::on_pulsar_transaction_change(const events::PulsarTransactionChange& change) {

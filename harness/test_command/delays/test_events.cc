@@ -1,13 +1,15 @@
 #include "harness/test_command/delays/test_events.h"
 
 #include <absl/strings/ascii.h>
-#include <re2/re2.h>
+
+#include <set>
 
 #include "harness/core/report/run_report.h"
 #include "harness/core/text/text.h"
 #include "harness/search/run_folder.h"
 #include "harness/search/timeline_views.h"
 #include "harness/test_command/delays/whole_run.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::harness::launch {
 namespace {
@@ -47,16 +49,19 @@ std::vector<std::string> recordings_in(const std::filesystem::path& files, Span 
   return paths;
 }
 
-std::string key_of(const TimelineEvent& event) {
-  static const RE2 kDrawn(R"((broker|leader|replicas|node) [\d, ]+|[0-9a-fA-F-]{8,})");
-  std::string key = event.who + "\n" + event.what + "\n" + event.result;
-  RE2::GlobalReplace(&key, kDrawn, "");
-  return key;
+// Adds to each key the names that the other run has too. The test may have drawn the rest.
+Lines with_shared_names(Lines lines, const Lines& other) {
+  std::set<std::uint64_t> shared;
+  for (const TestEvents::Line& line : other) shared.insert(line.names.begin(), line.names.end());
+  for (TestEvents::Line& line : lines) {
+    for (const std::uint64_t name : line.names) line.key = fold64(line.key, shared.contains(name) ? name : 0);
+  }
+  return lines;
 }
 
 // How often a client polls says little.
 Lines lines_only_in(const Lines& one, const Lines& other) {
-  std::map<std::string, std::int64_t> left;
+  std::map<std::uint64_t, std::int64_t> left;
   for (const TestEvents::Line& line : other) left[line.key] += line.is_routine ? std::ssize(one) : 1;
   Lines only;
   for (const TestEvents::Line& line : one) {
@@ -74,6 +79,19 @@ void add_lines(std::string label, const Lines& lines, std::vector<std::string>& 
 
 }  // namespace
 
+TestEvents::Line TestEvents::Line::of(const TimelineEvent& event, TimeNs start_ns) {
+  Line line{.text = to_text(event, start_ns),
+            .names = {hash_text(event.key.is_by_server ? "" : event.who), hash_text(event.topic),
+                      event.key.subject},
+            .is_routine = event.routine};
+  absl::RemoveExtraAsciiWhitespace(&line.text);
+  for (const std::uint64_t part : {static_cast<std::uint64_t>(event.kind), hash_text(event.api),
+                                   static_cast<std::uint64_t>(event.partition), event.key.what,
+                                   event.key.result.value_or(hash_text(event.result))})
+    line.key = fold64(line.key, part);
+  return line;
+}
+
 TestEvents TestEvents::of(const SuiteTest& test, const AloneRun& run) {
   TestEvents out;
   const Span span = span_of(test, run.pauses);
@@ -86,20 +104,19 @@ TestEvents TestEvents::of(const SuiteTest& test, const AloneRun& run) {
     for (const TimelineEvent& event : recorded->listed) {
       const bool is_outside = event.time_ns < span.begin_ns - kMillisecond_ns || event.time_ns >= span.end_ns;
       if (is_outside && journal->head().clock == ClockMode::flow) continue;
-      std::string text = to_text(event, journal->head().epoch_ns);
-      absl::RemoveExtraAsciiWhitespace(&text);
-      out.lines.push_back({std::move(text), key_of(event), event.routine});
+      out.lines.push_back(Line::of(event, journal->head().epoch_ns));
     }
   }
   return out;
 }
 
 std::vector<std::string> first_differences(const TestEvents& failing, const TestEvents& passing) {
-  std::array sides = {lines_only_in(failing.lines, passing.lines),
-                      lines_only_in(passing.lines, failing.lines)};
+  const std::array all = {with_shared_names(failing.lines, passing.lines),
+                          with_shared_names(passing.lines, failing.lines)};
+  std::array sides = {lines_only_in(all[0], all[1]), lines_only_in(all[1], all[0])};
   if (sides[0].empty() && sides[1].empty()) {
     // The same events have come in another order.
-    sides = {failing.lines, passing.lines};
+    sides = all;
     for (Lines& side : sides)
       std::erase_if(side, [](const TestEvents::Line& line) { return line.is_routine; });
     const auto key = &TestEvents::Line::key;

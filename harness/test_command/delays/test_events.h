@@ -2,6 +2,8 @@
 // nothing.
 #pragma once
 
+#include <array>
+
 #include "harness/core/timeline/event.h"
 #include "harness/test_command/search/suite.h"
 
@@ -10,8 +12,11 @@ namespace wt::harness::launch {
 struct TestEvents {
   struct Line {
     std::string text;
-    std::string key;  // It lacks the time, and what the seed draws.
+    std::uint64_t key = 0;                 // It lacks the time, the servers and the names.
+    std::array<std::uint64_t, 3> names{};  // their hashes
     bool is_routine = false;
+
+    static Line of(const TimelineEvent& event, TimeNs start_ns);
   };
   std::vector<Line> lines;
   std::string recording;  // The path for the test's last cluster, or empty.

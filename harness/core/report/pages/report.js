@@ -5,14 +5,13 @@ let listed = [];   // numbers of the events that the list shows
 let chosen = -1;   // the number of one
 let found = null;  // for each event whether it matches what is searched; null: nothing is
 
-// Columns of an event.
-const [AT, TOOK, KIND, BROKER, WHO, WHAT, RESULT, FLAGS] = [0, 1, 2, 3, 4, 5, 6, 7];
+// Columns of an event. Only a loss has the last three.
+const [AT, TOOK, KIND, BROKER, WHO, WHAT, RESULT, FLAGS, PARTITION, FIRST_LOST, LAST_LOST] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 const FAILED = 1;
 const ROUTINE = 2;
 const kindOf = event => run.kinds[event[KIND]];
 const textOf = event => [WHO, WHAT, RESULT].map(column => run.texts[event[column]]);
-// Null, or a match with the partition, the first and the last offset.
-const lossOf = event => kindOf(event) === 'broker' ? /(\S+) lost offsets (\d+) to (\d+)/.exec(run.texts[event[WHAT]]) : null;
+const isLoss = event => event.length > PARTITION;
 
 async function unpack(element) {
   const bytes = Uint8Array.from(atob(element.textContent), letter => letter.charCodeAt(0));
@@ -164,7 +163,7 @@ $('search').addEventListener('keydown', event => {
 });
 
 $('lost').addEventListener('click', () => {
-  const losses = [...run.events.keys()].filter(number => lossOf(run.events[number]));
+  const losses = [...run.events.keys()].filter(number => isLoss(run.events[number]));
   if (losses.length) openEvent(losses.find(number => number > chosen) ?? losses[0], true);
 });
 

@@ -49,7 +49,7 @@ const timeline = (() => {
       const kind = kindOf(event);
       const who = run.texts[event[WHO]];
       if (hidden[number]) return;
-      if (lossOf(event)) return losses.push(number);
+      if (isLoss(event)) return losses.push(number);
       const mine = kind === 'request' ? lane(4, who, 'client') :
           kind === 'broker' ? (event[BROKER] >= 0 ? lane(3, `broker ${event[BROKER]}`, 'broker') : lane(2, who, 'marks')) :
           kind === 'schema' ? lane(2, who === 'registry' ? who : 'schemas', 'marks') :
@@ -62,7 +62,7 @@ const timeline = (() => {
     const partitions = run.partitions.map(partition => ({group: 6, name: partition.name, kind: 'partition', height: 40, events: [], failed: [], longest: 0,
         points: partition.points, places: Float64Array.from(partition.points, point => scale.placeOf(point[0])), most: partition.points.reduce((most, point) => Math.max(most, point[4]), 1)}));
     for (const number of losses) {
-      const name = lossOf(run.events[number])[1];
+      const name = run.texts[run.events[number][PARTITION]];
       const mine = partitions.find(one => one.name === name) ?? lane(5, name, 'marks');  // Internal topics are not sampled.
       mine.events.push(number);
       mine.failed.push(number);
@@ -251,10 +251,10 @@ const timeline = (() => {
       pen.fillStyle = colours.ink;
       pen.fillText(text, width - pen.measureText(text).width - 14, top + height / 2);
     }
-    visible(lane, (number, left, right, event) => drawLoss(pen, lossOf(event), left, top, height));
+    visible(lane, (number, left, right, event) => drawLoss(pen, event, left, top, height));
   }
-  function drawLoss(pen, [, , first, last], at, top, height) {
-    const text = `${grouped(last - first + 1)} lost`;
+  function drawLoss(pen, event, at, top, height) {
+    const text = `${grouped(event[LAST_LOST] - event[FIRST_LOST] + 1)} lost`;
     const room = pen.measureText(text).width + 12;
     const left = at + room > width ? at - room : at;
     pen.fillStyle = colours.bad;
