@@ -1,7 +1,5 @@
 #include "harness/check/oracle/known_defects.h"
 
-#include <absl/strings/match.h>
-
 #include <algorithm>
 #include <set>
 #include <span>
@@ -216,8 +214,11 @@ std::string known_stall_in_function(const History& history, const FaultFacts& fa
         Stall(history, request).never_fetches())
       return diagnosis::client_defect::kNeverFetches;
     // The call that hangs may be the next one, which makes no request.
-    const bool has_lost_coordinator = request.error.empty() ? request.hit || !request.handled
-                                                            : absl::StrContains(request.error, "COORDINATOR");
+    const bool has_lost_coordinator = request.error.empty()
+                                          ? request.hit || !request.handled
+                                          : request.error == "NOT_COORDINATOR" ||
+                                                request.error == "COORDINATOR_NOT_AVAILABLE" ||
+                                                request.error == "COORDINATOR_LOAD_IN_PROGRESS";
     if (request.api == "OffsetCommit" && has_lost_coordinator && !blocked_since_ns.empty() &&
         !Stall(history, request).commits_later())
       return diagnosis::client_defect::kCommitHangs;

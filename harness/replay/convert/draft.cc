@@ -331,7 +331,8 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
   ++transcript_.faults[{point_hash, action}];
   const Detail detail =
       add_detail("The fault " + std::string(fault_action_name(action)) + " at " + state->rule.point);
-  if (fault_action_name(action).starts_with("crash")) crash_ = detail;
+  constexpr FaultActions kCrashes(FaultAction::crash, FaultAction::crash_leader, FaultAction::crash_broker);
+  if (kCrashes.has(action)) crash_ = detail;
   const auto hit = append({.kind = Action::Kind::hit,
                            .call = rule_for_one_hit(state->rule, state->hits, action),
                            .needs = detail});

@@ -108,7 +108,8 @@ class Selection {
     if (!exchange.response) return !exchange.only_reads() && exchange.purpose != Purpose::fetch;
     if (exchange.error.empty()) return !exchange.only_reads();
     // A scenario fetches without sessions.
-    if (exchange.error.find("FETCH_SESSION") != std::string::npos || exchange.api == "ApiVersions")
+    if (exchange.error == "FETCH_SESSION_ID_NOT_FOUND" || exchange.error == "INVALID_FETCH_SESSION_EPOCH" ||
+        exchange.error == "FETCH_SESSION_TOPIC_ID_ERROR" || exchange.api == "ApiVersions")
       return false;
     if (diagnosed_errors_.contains(exchange.error)) return true;
     return !announces_topic(exchange) &&

@@ -3,7 +3,6 @@
 #include <array>
 
 #include "harness/replay/convert/draft.h"
-#include "sim/cluster/pulsar_json.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/handlers/outcomes.h"
@@ -116,11 +115,14 @@ class PulsarClients final : public Observer {
   };
 
   void see_refusal(const pulsar::Frame& frame) {
-    if (!pulsar::is_response(static_cast<CommandType>(frame.type))) return;
-    const std::string error = text_at(cluster::frame_to_json(frame), "error");
+    using enum pulsar::ServerError;
     // Clients ask whether a topic or a schema exists, and retry while a topic moves.
-    if (!error.empty() && error != "ServiceNotReady" && !error.ends_with("NotFound"))
-      draft_.see_untranslated_refusal("a Pulsar command", error);
+    constexpr std::array kRoutine = {service_not_ready,  topic_not_found,       subscription_not_found,
+                                     consumer_not_found, coordinator_not_found, transaction_not_found};
+    if (!pulsar::is_response(static_cast<CommandType>(frame.type))) return;
+    if (const auto refusal = pulsar::refusal_in(frame);
+        refusal && std::ranges::count(kRoutine, refusal->error) == 0)
+      draft_.see_untranslated_refusal("a Pulsar command", pulsar::server_error_name(refusal->error));
   }
 
   // Returns them by their index in the batch.

@@ -326,7 +326,9 @@ class RawWriter {
     if (!body.empty()) call["body"] = json::serialize(body);
     if (link.is_pulsar) return call;
     call["version"] = exchange.version;
-    const bool has_unknown_addressee = exchange.error.starts_with("UNKNOWN_TOPIC") && !exchange.is_struck;
+    const bool has_unknown_addressee =
+        (exchange.error == "UNKNOWN_TOPIC_OR_PARTITION" || exchange.error == "UNKNOWN_TOPIC_ID") &&
+        !exchange.is_struck;
     if (goes_to_recorded_broker(exchange) || exchange.role.empty() || has_unknown_addressee) {
       call["broker"] = link.broker;
     } else {
