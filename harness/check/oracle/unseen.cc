@@ -19,7 +19,7 @@ enum class Uncertainty : std::uint8_t { for_group, against_group };
 // What the members of one group have fetched from one partition.
 struct GroupReads {
   bool has_own_reader = false;
-  bool has_uncertain_reader = false;
+  bool has_other_reader = false;  // It is uncertain, or has got no records.
   std::int64_t first = std::numeric_limits<std::int64_t>::max();
   std::set<std::int64_t> offsets;
   std::map<std::size_t, std::int64_t> starts;  // the first offset that each Fetch brought
@@ -40,6 +40,10 @@ class UnseenSearch {
       : history_(history), topic_(topic), doubt_(doubt) {
     for (const ClientRequest& request : history.requests) {
       if (!request.pulsar && !request.group.empty()) named_[request.client_id].insert(request.group);
+      const wt::traffic::Reader* const reader = request.api == "Fetch" ? history.reader_of(request) : nullptr;
+      for (const auto& [name, partition] : request.partitions) {
+        if (reader != nullptr && name == topic) reads_[{reader->group, partition}].has_other_reader = true;
+      }
     }
     for (std::size_t index = 0; index < history.requests.size(); ++index) add_lookup(index);
     std::vector<const Delivery*> of_no_group;
@@ -49,7 +53,7 @@ class UnseenSearch {
         of_no_group.push_back(&delivery);
         if (delivery.reader == nullptr) continue;
         for (const std::string& group : delivery.reader->rivals)
-          reads_[{group, delivery.at.partition}].has_uncertain_reader = true;
+          reads_[{group, delivery.at.partition}].has_other_reader = true;
         continue;
       }
       GroupReads& reads = reads_[{delivery.reader->group, delivery.at.partition}];
@@ -113,7 +117,7 @@ class UnseenSearch {
     for (const std::string& group : named) {
       GroupReads& reads = reads_[{group, delivery.at.partition}];
       const bool is_its_only =
-          is_alone && named.size() == 1 && !reads.has_own_reader && !reads.has_uncertain_reader;
+          is_alone && named.size() == 1 && !reads.has_own_reader && !reads.has_other_reader;
       const bool is_rival = !is_alone && reader->may_be_in(group);
       // A group that has read nothing is not judged, so its start must not come from another's reader.
       const bool shows_start = doubt_ == Uncertainty::for_group ? is_rival && !reads.has_own_reader

@@ -63,6 +63,20 @@ TEST_CASE("groups whose readers cannot be told apart pass only if both readers h
   CHECK(rig.flows() == "");
 }
 
+TEST_CASE("a group that has begun at the end is not accused of what a lone namesake has left unread") {
+  WireRig rig;
+  rig.tap();
+  rig.write(2);
+  WireConsumer alone(rig, "rdkafka", "");
+  WireConsumer billing(rig, "rdkafka", "billing");
+  REQUIRE(alone.fetch(0) == 2);
+  rig.write(2);
+  billing.look_up();
+  REQUIRE(billing.fetch(4) == 4);
+  billing.commit(4);
+  CHECK_FALSE(rig.unseen().anomaly);
+}
+
 TEST_CASE("two lives of one uncertain consumer do not count as two consumers") {
   WireRig rig;
   rig.tap();
