@@ -38,8 +38,11 @@ void pacify(cluster::json::object& call, const std::string& name) {
       member && member->as_object().contains("instance_id"))
     member->at("instance_id") = name;
   if (auto* const producer = call.if_contains("pulsar_producer")) producer->as_object().erase("access_mode");
-  if (auto* const consumer = call.if_contains("pulsar_consumer"))
+  if (auto* const consumer = call.if_contains("pulsar_consumer")) {
     consumer->as_object()["subscription"] = name;
+    // It subscribes behind records, and the writes that would follow are gone with the other steps.
+    if (name.starts_with("revisited-")) consumer->as_object().erase("initial_position");
+  }
 }
 
 scenario::Scenario without_faults(scenario::Scenario plan) {
