@@ -76,21 +76,20 @@ bool is_of_librdkafka(const ClientRequest& request, const History& history) {
   return diagnosis::is_librdkafka(software_of(request, history));
 }
 
-// Whether the batch that followed the rejected one became the first of its producer in that partition.
+// Only a request that has waited behind the failed one counts. It is handled in the instant of the failure.
+bool has_hidden_error(const ClientRequest& failed, const History& history, DurationNs delay_ns) {
+  return failed.hidden_by != 0 && history.requests[failed.hidden_by].time_ns <= failed.time_ns + delay_ns;
+}
+
+// Only the first batch that a process has sent to a partition is excused.
 bool was_overtaken(const WrittenRecord& hit, const History& history, DurationNs delay_ns) {
-  if (!hit.idempotent || !hit.request) return false;
-  const ClientRequest& rejected = history.requests[*hit.request];
-  if (rejected.error.empty() || !is_of_librdkafka(rejected, history)) return false;
-  std::size_t first = history.requests.size();
-  for (const WrittenRecord& one : history.records) {
-    if (one.request && one.at.topic == hit.at.topic && one.at.partition == hit.at.partition &&
-        history.requests[*one.request].pid == rejected.pid)
-      first = std::min(first, *one.request);
-  }
-  if (first <= *hit.request || first == history.requests.size()) return false;
-  // A request that waited behind the rejected one is handled in the instant of the rejection.
-  const ClientRequest& next = history.requests[first];
-  return next.connection == rejected.connection && next.time_ns <= rejected.time_ns + delay_ns;
+  const auto is_earlier = [&](const WrittenRecord& one) {
+    return one.request && one.request <= hit.request && one.at.topic == hit.at.topic &&
+           one.at.partition == hit.at.partition &&
+           history.requests[*one.request].pid == history.requests[*hit.request].pid;
+  };
+  return hit.request && has_hidden_error(history.requests[*hit.request], history, delay_ns) &&
+         std::ranges::none_of(history.records, is_earlier);
 }
 
 // Whether a thread has waited ever since the request was made, and no call has come back from it. Only
@@ -170,14 +169,6 @@ bool stalls_until_next_join(const ClientRequest& hit, std::span<const ClientRequ
   return next == later.end() || next->api != "OffsetFetch";
 }
 
-// Both watermarks are asked for at once, so the second request has waited behind the first.
-bool hides_error_of_low_watermark(const ClientRequest& hit, std::span<const ClientRequest> later,
-                                  DurationNs delay_ns) {
-  const auto next = std::ranges::find(later, hit.connection, &ClientRequest::connection);
-  return hit.wants_earliest && next != later.end() && next->api == hit.api && !next->wants_earliest &&
-         next->partitions == hit.partitions && next->time_ns <= hit.time_ns + delay_ns;
-}
-
 }  // namespace
 
 std::string known_defect_in_test(const History& history, const FaultFacts& faults, bool hangs) {
@@ -188,7 +179,7 @@ std::string known_defect_in_test(const History& history, const FaultFacts& fault
     if (hit->api == "OffsetFetch" && faults.gives_retriable_error && stalls_until_next_join(*hit, later))
       return diagnosis::client_defect::kNeverFetches;
     if (hit->api == "ListOffsets" && faults.gives_retriable_error &&
-        hides_error_of_low_watermark(*hit, later, faults.error_delay_ns))
+        has_hidden_error(*hit, history, faults.error_delay_ns))
       return diagnosis::client_defect::kWrongLowWatermark;
     if (std::string defect = hangs ? defect_after(*hit, history, faults) : ""; !defect.empty()) return defect;
   }
@@ -251,9 +242,8 @@ std::string describe_known_loss(const History& history, const FaultFacts& faults
   };
   if (std::ranges::any_of(history.hit_records, is_lost))
     return with_remedy(diagnosis::client_defect::kLosesFirstBatch);
-  for (auto hit = history.requests.begin(); hit != history.requests.end(); ++hit) {
-    if (hit->hit && hit->api == "ListOffsets" && is_of_librdkafka(*hit, history) &&
-        hides_error_of_low_watermark(*hit, std::span(hit + 1, history.requests.end()), faults.error_delay_ns))
+  for (const ClientRequest& one : history.requests) {
+    if (one.hit && one.api == "ListOffsets" && has_hidden_error(one, history, faults.error_delay_ns))
       return with_remedy(diagnosis::client_defect::kWrongLowWatermark);
   }
   return "";

@@ -46,6 +46,8 @@ struct ClientRequest {
   bool is_reader = false;        // A SUBSCRIBE without a durable subscription.
   bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
   std::uint64_t fingerprint = 0;  // The wt::traffic::retry_key() of a write, and 0 for other requests.
+  std::size_t hidden_by =
+      0;  // If it is not 0, that request's success has hidden this one's error from librdkafka.
 
   // A write shares this only with the retries that its client library makes.
   using WriteId = std::tuple<int, std::vector<std::string>, std::uint64_t>;

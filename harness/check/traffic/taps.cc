@@ -33,6 +33,15 @@ Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
   observations_.emplace_back(observers, kafka_);
   observations_.emplace_back(observers, pulsar_);
   observations_.emplace_back(observers, *this);
+  observations_.emplace_back(observers, hidden_errors_);
+}
+
+void Taps::mark(const wt::traffic::HiddenError& hidden) {
+  std::vector<std::size_t> latest;
+  for (std::size_t index = history_.requests.size(); index-- > 0 && latest.size() <= hidden.later_requests;) {
+    if (history_.requests[index].connection == hidden.connection) latest.push_back(index);
+  }
+  history_.requests[latest.back()].hidden_by = latest.front();
 }
 
 // A request passes its fault point in the same step in which a tap sees it or its result.

@@ -6,6 +6,7 @@
 #include "harness/check/traffic/kafka_tap.h"
 #include "harness/check/traffic/pulsar_tap.h"
 #include "sim/faults/events.h"
+#include "sim/traffic/hidden_errors.h"
 #include "sim/traffic/writes.h"
 
 namespace wt::harness::traffic {
@@ -27,6 +28,8 @@ class Taps final : public Observer {
   void on_fault_hit(const events::FaultHit& hit) override;
 
  private:
+  void mark(const wt::traffic::HiddenError& hidden);
+
   SimulatedCluster& simulated_;
   const std::size_t planned_rules_;
   std::set<std::uint64_t> later_rules_;
@@ -36,6 +39,7 @@ class Taps final : public Observer {
   std::optional<StoredEntries> entries_;  // Only a cluster with Pulsar needs them.
   KafkaTap kafka_{simulated_.cluster(), history_};
   PulsarTap pulsar_{simulated_, history_};
+  wt::traffic::HiddenErrors hidden_errors_{std::bind_front(&Taps::mark, this)};
   std::list<Observation> observations_;  // They end with the history.
 };
 

@@ -4,12 +4,12 @@
 
 #include <string_view>
 
+#include "sim/traffic/hidden_errors.h"
+
 namespace wt::harness::diagnosis {
 
-// These take the name that a client gives in ApiVersions or in Pulsar's CONNECT.
-constexpr bool is_librdkafka(std::string_view software) {
-  return software.find("rdkafka") != std::string_view::npos || software.starts_with("confluent-kafka");
-}
+using wt::traffic::is_librdkafka;
+// It takes the name that a client gives in Pulsar's CONNECT.
 constexpr bool is_pulsar_cpp(std::string_view software) {
   return software.starts_with("Pulsar-CPP");
 }

@@ -10,9 +10,7 @@
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/messages/fetch.h"
-#include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
-#include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/messages/transactions.h"
 #include "sim/pulsar/handlers/outcomes.h"
@@ -122,73 +120,35 @@ void DefectTraces::on_kafka_response(const events::KafkaResponse& event) {
     end_unless_retriable(first->transactional_id, false);
   } else if (const auto* const last = body.get<kafka::TxnOffsetCommitRequest>()) {
     end_unless_retriable(last->transactional_id, true);
-  } else if (body.get<kafka::ListOffsetsRequest>() != nullptr) {
-    follow_watermarks(request, error());
-  } else if (body.get<kafka::ProduceRequest>() != nullptr) {
-    follow_first_batches(request, reply);
   }
-}
-
-// Both watermarks are asked for at once, so the second request has waited behind the first.
-void DefectTraces::follow_watermarks(const kafka::RequestContext& request, kafka::ErrorCode error) {
-  const std::vector<wt::traffic::Lookup> lookups = wt::traffic::lookups_in(request.request.body);
-  const auto failed = low_watermarks_.extract(request.connection.id);
-  if (lookups.size() != 1) return;
-  const wt::traffic::Lookup& asked = lookups.front();
-  const std::string partition = absl::StrCat(asked.place.first, "-", asked.place.second);
-  const std::string client(request.client_id);
-  if (asked.timestamp == wt::traffic::Lookup::kEarliest) {
-    // After some errors the library asks again, and then returns the right offset.
-    if (const auto earlier = sentences_.find({"start " + partition, client});
-        earlier != sentences_.end() && error == kafka::ErrorCode::kNone &&
-        now() - earlier->second.time_ns < kSecond_ns)
+  // After some errors the library asks again, and then returns the right offset.
+  for (const wt::traffic::Lookup& one : wt::traffic::lookups_in(body)) {
+    const auto earlier = sentences_.find(
+        {absl::StrCat("start ", one.place.first, "-", one.place.second), std::string(request.client_id)});
+    if (earlier != sentences_.end() && one.timestamp == wt::traffic::Lookup::kEarliest &&
+        error() == kafka::ErrorCode::kNone && now() - earlier->second.time_ns < kSecond_ns)
       sentences_.erase(earlier);
-    if (error != kafka::ErrorCode::kNone)
-      remembered(low_watermarks_, request.connection.id) = {client, now(), true, error};
-  } else if (failed && error == kafka::ErrorCode::kNone &&
-             now() - failed.mapped().time_ns < 10 * kMillisecond_ns) {
-    Trouble& trouble = remembered(sentences_, {"start " + partition, client});
-    trouble = trouble_of(Trouble::Kind::silent,
-                         absl::StrCat(client_text(client), " ", outcome_of(failed.mapped()),
-                                      " for the start of ", partition, ", and then its end"),
-                         client_defect::kWrongLowWatermark, now());
-    trouble.partitions.emplace_back(asked.place.first, asked.place.second);
   }
 }
 
-void DefectTraces::follow_first_batches(const kafka::RequestContext& request, const kafka::Reply& reply) {
-  const wt::traffic::TopicNames names{&request.broker.image()};
-  for (const wt::traffic::Outcome& outcome : wt::traffic::outcomes_in(reply.body, names)) {
-    if (outcome.error == kafka::ErrorCode::kNone || !kafka::is_retriable(outcome.error)) continue;
-    for (const wt::traffic::Send& send : wt::traffic::sends_in(request.request.body, names)) {
-      if (send.place != outcome.place) continue;
-      const std::vector<wt::traffic::Batch> batches = send.batches();
-      const formats::BatchHeader header = batches.empty() ? formats::BatchHeader() : batches.front().header;
-      if (!header.has_producer_id() || header.base_sequence != 0) continue;
-      remembered(first_batches_,
-                 {absl::StrCat(send.place.first, "-", send.place.second), header.producer_id}) = {
-          std::string(request.client_id), now(), true, outcome.error};
-    }
-  }
-}
-
-void DefectTraces::on_append(const events::Append& event) {
-  const formats::Entry& entry = event.entry;
-  if (first_batches_.empty() || entry.header.producer_id < 0 || entry.header.control) return;
-  const std::string partition = event.leader.identity().name();
-  const auto rejected = first_batches_.extract({partition, entry.header.producer_id});
-  // A batch can be stored although its response has an error.
-  if (!rejected || entry.header.base_sequence == 0 ||
-      event.leader.producers().find(entry.header.producer_id) != nullptr)
-    return;
-  const Call& call = rejected.mapped();
-  Trouble& trouble = remembered(sentences_, {"batch " + partition, call.client});
-  trouble = trouble_of(
-      Trouble::Kind::lost,
-      absl::StrCat(client_text(call.client), " ", outcome_of(call), " for its first batch to ", partition,
-                   ", and its next one was stored at offset ", entry.header.base_offset, " without it"),
-      client_defect::kLosesFirstBatch, call.time_ns);
-  trouble.partitions = {event.leader.identity()};
+void DefectTraces::add(const wt::traffic::HiddenError& hidden) {
+  const TroubledPartition partition(hidden.place.first, hidden.place.second);
+  const std::string outcome =
+      client_text(hidden.client) + " " + outcome_of({.time_ns = hidden.time_ns, .error = hidden.error});
+  const bool is_batch = hidden.producer_id >= 0;
+  Trouble& trouble =
+      remembered(sentences_, {(is_batch ? "batch " : "start ") + partition.name(), hidden.client});
+  trouble =
+      is_batch
+          ? trouble_of(
+                Trouble::Kind::lost,
+                absl::StrCat(outcome, " for its first batch to ", partition.name(),
+                             ", and its next one was stored at offset ", hidden.next_offset, " without it"),
+                client_defect::kLosesFirstBatch, hidden.time_ns)
+          : trouble_of(Trouble::Kind::silent,
+                       absl::StrCat(outcome, " for the start of ", partition.name(), ", and then its end"),
+                       client_defect::kWrongLowWatermark, now());
+  trouble.partitions = {partition};
 }
 
 // --- Pulsar ---
@@ -288,8 +248,6 @@ void DefectTraces::forget() {
   fetched_ns_.clear();
   commits_.clear();
   transactions_.clear();
-  low_watermarks_.clear();
-  first_batches_.clear();
   sentences_.clear();
 }
 

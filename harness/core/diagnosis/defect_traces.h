@@ -13,6 +13,7 @@
 #include "sim/kafka/events.h"
 #include "sim/kafka/wire/error_code.h"
 #include "sim/pulsar/events.h"
+#include "sim/traffic/hidden_errors.h"
 
 namespace wt::harness::diagnosis {
 
@@ -24,12 +25,12 @@ class DefectTraces final : public Observer, Context {
   std::string failed_lookup(const std::string& group, const std::string& client) const;
   // Returns a sentence with a leading space if a commit of the group may hang, and else nothing.
   std::string hanging_commit(const std::string& group) const;
+  void add(const wt::traffic::HiddenError& hidden);
   void examine(const Patience& patience, Findings& found) const;
   void forget();
 
   void on_kafka_arrival(const events::KafkaArrival& event) override;
   void on_kafka_response(const events::KafkaResponse& event) override;
-  void on_append(const events::Append& event) override;
   void on_pulsar_setup(const events::PulsarSetup& event) override;
   void on_fault_hit(const events::FaultHit& event) override;
 
@@ -49,8 +50,6 @@ class DefectTraces final : public Observer, Context {
   using Names = std::pair<std::string, std::string>;
 
   void follow_transaction(const kafka::RequestContext& request);
-  void follow_watermarks(const kafka::RequestContext& request, kafka::ErrorCode error);
-  void follow_first_batches(const kafka::RequestContext& request, const kafka::Reply& reply);
   std::string outcome_of(const Call& call) const;
   bool has_lasted(TimeNs since_ns) const;
   Trouble trouble_of(Trouble::Kind kind, const std::string& evidence, const char* defect,
@@ -60,11 +59,8 @@ class DefectTraces final : public Observer, Context {
   std::map<std::string, TimeNs> fetched_ns_;                  // by client, while a lookup is open
   std::map<Names, Call> commits_;                             // by group and client
   std::map<std::string, OffsetsInTransaction> transactions_;  // by transactional id
-  // The latest response of a connection, if it has failed to give the start of a log.
-  std::map<std::uint64_t, Call> low_watermarks_;
-  std::map<std::pair<std::string, std::int64_t>, Call> first_batches_;  // by partition and producer id
-  std::map<std::uint64_t, bool> pulsar_cpp_;  // the connections of Pulsar's C++ client
-  std::map<Names, Trouble> sentences_;        // by the defect's subject and the client
+  std::map<std::uint64_t, bool> pulsar_cpp_;                  // the connections of Pulsar's C++ client
+  std::map<Names, Trouble> sentences_;                        // by the defect's subject and the client
 };
 
 }  // namespace wt::harness::diagnosis

@@ -13,7 +13,7 @@ Diagnosis::Diagnosis(cluster::Cluster& cluster) : cluster_(cluster) {
   };
   // The notes precede their writers, because an append can void earlier notes before it causes new ones.
   attach(keeper_, refusals_, writes_, retries_, resends_, restored_tails_, forgotten_batches_, cut_offs_,
-         group_flows_, subscription_flows_, defects_, readers_, subscribers_);
+         group_flows_, subscription_flows_, defects_, hidden_errors_, readers_, subscribers_);
 }
 
 void Diagnosis::examine_clients(const Patience& patience, Findings& found) {
@@ -37,8 +37,8 @@ void Diagnosis::forget() {
   if (const cluster::Replication* const replication = cluster_.replication())
     history_.first_loss = replication->oracle().dropped_losses() + std::ssize(replication->oracle().losses());
   const auto forget_all = [](auto&... parts) { (parts.forget(), ...); };
-  forget_all(refusals_, defects_, writes_, retries_, resends_, restored_tails_, forgotten_batches_, cut_offs_,
-             group_flows_, subscription_flows_, readers_, subscribers_);
+  forget_all(refusals_, defects_, hidden_errors_, writes_, retries_, resends_, restored_tails_,
+             forgotten_batches_, cut_offs_, group_flows_, subscription_flows_, readers_, subscribers_);
 }
 
 void Diagnosis::note_failed_wait(const cluster::json::object& query) {

@@ -43,6 +43,7 @@ class Diagnosis {
   HistoryKeeper keeper_{context_};
   Refusals refusals_{context_};
   DefectTraces defects_{context_};
+  wt::traffic::HiddenErrors hidden_errors_{std::bind_front(&DefectTraces::add, &defects_)};
   WriteNotes writes_{cluster_};
   Retries retries_{context_, writes_};
   Resends resends_{context_, writes_};
