@@ -119,7 +119,7 @@ class TimelineMaker {
       std::int64_t& last = last_offsets[{delivery.at.topic, delivery.at.partition}];
       last = std::max(last, delivery.at.offset);
     }
-    std::set<std::pair<std::string, RecordPosition>> received;
+    std::set<std::tuple<std::string, std::string, RecordPosition>> received;  // by service and group
     for (const Delivery& delivery : history_.deliveries) {
       const auto& [topic, partition, offset] = delivery.at;
       const ClientRequest& request = history_.requests[delivery.request];
@@ -128,7 +128,12 @@ class TimelineMaker {
       event.topics = {topic};
       event.set_name("receives", topic);
       event.text = absl::StrCat(event.name, "-", partition, " at ", offset);
-      if (!received.emplace(event.service, delivery.at).second) event.result = "again";
+      const wt::traffic::Reader* const reader = delivery.reader.get();
+      const bool is_known = reader == nullptr || reader->is_certain();
+      if (is_known &&
+          !received.emplace(event.service, reader == nullptr ? request.group : reader->group, delivery.at)
+               .second)
+        event.result = "again";
       const auto& stored = stored_[{topic, partition}];
       // Pulsar delivers entries, which are records only without batches.
       if (stored.contains(offset) &&

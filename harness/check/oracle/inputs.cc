@@ -44,6 +44,8 @@ class InputReader {
       std::int64_t& highest = committed_[{request.group, commit.at.topic, commit.at.partition}];
       highest = std::max(highest, commit.at.offset);
     }
+    for (std::size_t index = 0; index < history_.requests.size(); ++index) note_restart(index);
+    for (const Delivery& delivery : history_.deliveries) note_certain(delivery);
     for (const Delivery& delivery : history_.deliveries) add_delivery(delivery);
     if (usual != nullptr) {
       for (const traffic::FetchAtEnd& fetch : history_.fetches_at_end) add_skip(fetch, *usual);
@@ -75,14 +77,32 @@ class InputReader {
       InputProgress& input = inputs_[topic];
       input.is_pulsar = input.is_pulsar || request.pulsar;
       if (request.commits()) note_attempt(index, topic);
-      if (request.reads() && !request.commits() && is_of_replacement(history_, request) &&
-          replacements_.insert(request.pid).second)
-        restart_ = index;
       if (request.group.empty()) continue;
       input.groups.insert(request.group);
       std::vector<std::string>& named = groups_[{request.pid, request.client_id, topic}];
       if (std::ranges::count(named, request.group) == 0) named.push_back(request.group);
     }
+  }
+
+  // One group of a replacement can be at work while another has yet to read.
+  void note_restart(std::size_t index) {
+    const ClientRequest& request = history_.requests[index];
+    if (!request.reads() || request.commits() || !is_of_replacement(history_, request)) return;
+    for (const std::string& topic : request.topics) {
+      if (!sides_.is_service(request, topic)) continue;
+      const std::vector<std::string> groups = groups_of(request, topic, history_.reader_of(request));
+      if (groups.size() > 1 && credit_ == Credit::bunched) continue;
+      for (const std::string& group : groups) {
+        if (replacements_.emplace(request.pid, group).second) restarts_[group] = index;
+      }
+    }
+  }
+
+  void note_certain(const Delivery& delivery) {
+    const ClientRequest& request = history_.requests[delivery.request];
+    if (!sides_.is_service(request, delivery.at.topic)) return;
+    const std::vector<std::string> groups = groups_of(request, delivery.at.topic, delivery.reader.get());
+    if (groups.size() == 1) certain_.emplace(groups.front(), delivery.at);
   }
 
   void note_attempt(std::size_t index, const std::string& topic) {
@@ -128,9 +148,10 @@ class InputReader {
     return std::ranges::min(groups, {}, [&](const std::string& group) {
       const auto receipt = received_.find({group, at});
       const bool has_it = receipt != received_.end();
+      const bool gets_it = has_it || certain_.contains({group, at});
       const bool is_open = at.offset >= committed_[{group, at.topic, at.partition}];
-      if (credit_ == Credit::spread) return std::tuple(false, has_it, is_open);
-      return std::tuple(has_it && are_side_by_side(*receipt->second.latest, delivery), !has_it, !is_open);
+      if (credit_ == Credit::spread) return std::tuple(false, gets_it, is_open);
+      return std::tuple(has_it && are_side_by_side(*receipt->second.latest, delivery), !gets_it, !is_open);
     });
   }
 
@@ -147,7 +168,7 @@ class InputReader {
                              ? history_.unfinished_shares.at(group).contains(at)
                              : !request.pulsar && at.offset >= committed_[{group, at.topic, at.partition}];
     topic.last_delivery = delivery.next_request;
-    input.is_open_since_restart |= is_open && delivery.next_request > restart_;
+    input.is_open_since_restart |= is_open && delivery.next_request > restarts_[group];
     const auto attempt = topic.last_attempts.find(at.partition);
     topic.has_record_without_attempt |=
         is_open && (attempt == topic.last_attempts.end() || attempt->second < delivery.next_request ||
@@ -259,9 +280,11 @@ class InputReader {
   std::map<std::tuple<int, std::string, std::string>, std::vector<std::string>>
       groups_;  // by pid, client and topic
   std::map<std::tuple<std::string, std::string, std::int32_t>, std::int64_t>
-      committed_;  // by group and partition
-  std::set<int> replacements_;
-  std::size_t restart_ = 0;  // the first request with which the latest replacement has asked for records
+      committed_;                                             // by group and partition
+  std::set<std::pair<std::string, RecordPosition>> certain_;  // The group gets these at some time.
+  std::set<std::pair<int, std::string>> replacements_;        // with each group for which they have read
+  // For each group, the first request with which the latest replacement has asked for records.
+  std::map<std::string, std::size_t> restarts_;
 };
 
 }  // namespace

@@ -83,5 +83,39 @@ TEST_CASE("two copies that one group may have got do not count as one for each")
         !are_known);
 }
 
+TEST_CASE("an uncertain copy counts for the group that gets no certain one") {
+  TwoGroups run;
+  run.start(kService, 1);
+  run.work(kService, 1, 0, 2);
+  run.commit_both(kService, 2);
+  run.receive(kService, 2, 2, 3);
+  run.commit(kService, "orders", 3);
+  run.history.requests.back().group = "audit";
+  run.fault();
+  run.kill();
+  run.start(kReplacement, 3, true);
+  run.receive(kReplacement, 3, 2, 3);
+  run.invoice(2, kReplacement);
+  run.commit(kReplacement, "orders", 3);
+  const Verdict verdict = run.verdict();
+  CHECK(name_of(verdict) == "unexplained");
+  CHECK_THAT(verdict.sentence, Catch::Contains("is not judged"));
+}
+
+TEST_CASE("a group that has not read since the restart still has its input open") {
+  TwoGroups run;
+  run.start(kService, 1, true);
+  run.work(kService, 1, 0, 2);
+  for (const std::uint64_t connection : {1U, 2U}) run.receive(kService, connection, 2, 3);
+  run.commit_both(kService, 2);
+  run.fault();
+  run.kill();
+  run.start(kReplacement, 3, true);
+  run.receive(kReplacement, 4, 2, 3);
+  run.commit(kReplacement, "orders", 3);
+  run.history.requests.back().group = "audit";
+  CHECK(name_of(run.verdict()) == "stuck");
+}
+
 }  // namespace
 }  // namespace wt::harness::oracle::test::uncertain_readers
