@@ -53,6 +53,7 @@ void Fetches::on_intervention(const events::Intervention& intervention) {
   if (intervention.kind != Intervention::Kind::reset_done) return;
   lookups_.clear();
   unsent_.clear();
+  forgotten_members_ = {};
   std::erase_if(streams_, [this](const auto& one) { return !connections_.has_client(one.first.second); });
 }
 
@@ -207,6 +208,10 @@ Fetches::Attribution Fetches::begin_life(const Key& key, const std::vector<Looku
   Groups groups = returning(key, namesakes.stopped, kernel_.now() - kLongestPause_ns);
   const auto may_be_taken = [&lookups](const Lookup* one) { return one->claims >= lookups.size(); };
   if (std::ranges::all_of(lookups, may_be_taken) && may_have_ended(key, namesakes.stopped)) groups.emplace();
+  // A test or a monitor may have asked for the offsets of a group whose member has another client id.
+  if (std::ranges::any_of(lookups,
+                          [&](const Lookup* one) { return facts_of(one->group).is_held_by_other(key); }))
+    groups.emplace();
   Attribution found = follow(lookups, std::move(groups), range);
   for (Stream* const one : namesakes.stopped) ++one->claims;
   for (Stream* const earlier : namesakes.all) {
@@ -380,7 +385,8 @@ void Fetches::on_fetched_range(const events::FetchedRange& range) {
     found = attribute_jump(key, known->second.reader, range, is_simulated);
   } else {
     found.reader = known->second.reader;
-    lookups_.drop(key, found.reader->group);
+    const std::shared_ptr<const Link>& link = known->second.link;
+    lookups_.drop(key, found.reader->group, link == nullptr ? kernel_.now() : link->asked_ns);
   }
   Stream& stream = known->second;
   const ReaderPtr reader = stream.reader = std::move(found.reader);

@@ -1,7 +1,8 @@
 // Finds the reader of each Fetch, which names no group, and reports `Fetched` and `Delivered`.
 //
 // The first Fetch of a partition on a connection belongs to the first of these that has its client id:
-// 1. A recent OffsetFetch that fits its offset.
+// 1. A recent OffsetFetch that fits its offset. If a member with another client id holds the partition, a
+// consumer without a group fits as well.
 // 2. A reader that had come to that offset, and has lost its connection or its leader. If it has closed the
 //    connection for no visible reason and is no connected member, or has been started again since, a consumer
 //    without a group fits as well.
@@ -32,6 +33,10 @@ struct GroupFacts {
   std::map<OffsetLookups::Key, bool> held;  // the partitions of its members, and whether those are connected
   std::map<std::uint64_t, std::int64_t> commits;  // by subject_key()
 
+  bool is_held_by_other(const OffsetLookups::Key& key) const {
+    const auto holder = held.lower_bound({key.first, 0});
+    return holder != held.end() && holder->first.first == key.first && !held.contains(key);
+  }
   bool has_commit(const OffsetLookups::Key& key, std::int64_t offset) const {
     const auto found = commits.find(key.first);
     return found != commits.end() && found->second == offset;

@@ -65,11 +65,12 @@ bool OffsetLookups::is_open(const Key& key, std::string_view group) const {
          });
 }
 
-void OffsetLookups::drop(const Key& key, std::string_view group) {
+void OffsetLookups::drop(const Key& key, std::string_view group, TimeNs fetch_ns) {
   const auto found = by_key_.find(key);
   if (found == by_key_.end()) return;
-  std::erase_if(found->second.lookups,
-                [group](const Lookup& one) { return one.reader == nullptr && one.group == group; });
+  std::erase_if(found->second.lookups, [&](const Lookup& one) {
+    return one.reader == nullptr && one.group == group && one.time_ns <= fetch_ns;
+  });
 }
 
 }  // namespace wt::traffic

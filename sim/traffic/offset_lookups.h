@@ -35,8 +35,9 @@ class OffsetLookups {
                                bool with_reader);
   // Whether the group has a lookup that no Fetch has followed.
   bool is_open(const Key& key, std::string_view group) const;
-  // The group's consumer has asked again after a rebalance, and goes on where it was.
-  void drop(const Key& key, std::string_view group);
+  // The group's consumer has asked again after a rebalance, and goes on where it was. A lookup that is later
+  // than its Fetch stays, because that may be the partition's next holder's.
+  void drop(const Key& key, std::string_view group, TimeNs fetch_ns);
   void clear() { *this = {}; }
 
  private:

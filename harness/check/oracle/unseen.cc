@@ -125,7 +125,7 @@ class UnseenSearch {
       if (is_its_only || shows_start) reads.first = std::min(reads.first, delivery.at.offset);
       if (is_its_only || doubt_ == Uncertainty::for_group) {
         reads.credit(delivery);
-      } else if (is_rival && !reader->fits_any_group()) {
+      } else if (is_rival && !reader->fits_any_group() && !reads.offsets.contains(delivery.at.offset)) {
         // If as many readers as there are rivals have worked side by side and got a record, each rival has
         // it.
         std::set<std::uint64_t>& readers = reads.rivals[{delivery.at.offset, reader->rivals}];

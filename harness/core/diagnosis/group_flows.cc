@@ -193,12 +193,11 @@ void GroupFlows::on_committed(const events::Committed& committed) {
   }
   if (committed.outcome == events::Committed::Outcome::committed) {
     note_passed_abort(flow, committed);
+    flow.committed = committed.offset;
     return flow.commits.see(committed.offset);
   }
-  const std::optional<CommitRequest>& latest = flow.commits.latest();
-  flow.aborted = Lapse{std::max(flow.first, latest ? latest->offset : 0),
-                       std::min(committed.offset, flow.sent_again_from), "abort",
-                       std::string(committed.transactional_id), now()};
+  flow.aborted = Lapse{std::max(flow.first, flow.committed), std::min(committed.offset, flow.sent_again_from),
+                       "abort", std::string(committed.transactional_id), now()};
 }
 
 // A service may have kept the records in memory, so the sentence is a conditional.

@@ -83,6 +83,7 @@ class GroupFlows final : public Observer, Context {
     std::uint64_t connection = 0;
     std::optional<Event> handover;  // where the client before this one had stopped
     CommitHistory commits;
+    std::int64_t committed = 0;  // The latest commit that has taken effect. No seek makes it void.
     std::optional<Lapse> repeat;
     // The lowest offset that it has been sent since a transaction was last given its position.
     std::int64_t sent_again_from = 0;

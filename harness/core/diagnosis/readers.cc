@@ -43,6 +43,15 @@ void Readers::note_front(const events::Fetched& fetch, std::int64_t offset) {
   if (fetch.reader->group.empty()) note(~hash_text(range.client));
 }
 
+// A topic that is created again uses the same offsets.
+void Readers::follow_topic(const broker::Partition& log) {
+  const broker::PartitionIdentity& identity = log.identity();
+  const std::uint64_t partition = subject_key(identity.topic, identity.index);
+  const Uuid former = std::exchange(remembered(topic_ids_, partition), identity.topic_id);
+  if (!former.is_zero() && former != identity.topic_id)
+    fronts_.erase(fronts_.lower_bound({partition, 0}), fronts_.upper_bound({partition, UINT64_MAX}));
+}
+
 // A reader whose group is unknown may be one of this group.
 std::int64_t Readers::fetched_offset(const std::string& group, const broker::Partition& log) const {
   const std::uint64_t partition = subject_key(log.identity().topic, log.identity().index);
@@ -51,6 +60,7 @@ std::int64_t Readers::fetched_offset(const std::string& group, const broker::Par
 
 void Readers::on_fetched(const events::Fetched& fetch) {
   has_lost_track_ = has_lost_track_ || fetch.follows_limit;
+  if (fetch.position != fetch.range.offset) follow_topic(*fetch.range.log);
   if (!fetch.range.is_in_response) return;
   if (fetch.range.end == fetch.range.offset) return take(fetch);
   if (fetch.position != fetch.range.offset) note_front(fetch, fetch.range.offset);

@@ -80,6 +80,7 @@ class Readers final : public Observer, Context {
   };
 
   Front front_of(std::uint64_t partition, std::uint64_t name) const;
+  void follow_topic(const broker::Partition& log);
   void note_front(const events::Fetched& fetch, std::int64_t offset);
   std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
   void examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,
@@ -97,6 +98,7 @@ class Readers final : public Observer, Context {
   // By subject_key() and the hash of the group. Readers of no known group count for the empty one, and for
   // the inverted hash of their client id.
   std::map<std::pair<std::uint64_t, std::uint64_t>, Front> fronts_;
+  std::map<std::uint64_t, Uuid> topic_ids_;  // those of the fronts, by subject_key()
   std::map<Name, Consumer> consumers_;
   std::map<std::uint64_t, std::int64_t> ends_at_reset_;  // by subject_key()
   bool has_lost_track_ = false;

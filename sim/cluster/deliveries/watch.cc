@@ -105,6 +105,7 @@ Ranges Watch::unknown(const TrackKey& key, const Uuid& topic_id) const {
   if (const auto commit = log->loaded_commits.find(key.name);
       key.kind == ReaderKind::group && commit != log->loaded_commits.end())
     append(ranges, {0, commit->second});
+  append(ranges, {0, log->removed.exact_from()});
   for (const Range gap : log->removed.covered()) append(ranges, gap);
   return ranges;
 }
@@ -169,7 +170,10 @@ void Watch::note_delivery(Track& track, std::string_view client, Range offsets) 
   if (offsets.first >= offsets.end) return;
   track.turn_to(client);
   if (const Log* const log = find_log(key_, track.topic_id); log != nullptr && log->is_compacted) {
-    for (const Range present : without({offsets}, log->removed.covered())) track.delivered.add(present);
+    // Below the gaps that are still known, any offset may have been removed.
+    const Range known{std::max(offsets.first, log->removed.exact_from()), offsets.end};
+    if (known.first > offsets.first) track.lose_sight();
+    for (const Range present : without({known}, log->removed.covered())) track.delivered.add(present);
   } else {
     track.delivered.add(offsets);
   }

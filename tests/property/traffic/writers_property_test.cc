@@ -86,7 +86,7 @@ class Writers {
         CHECK(missed.contains(value) == (copies == 0));
       }
     }
-    if (!may_have_duplicate) CHECK_THAT(flows, !Catch::Contains("duplicate"));
+    if (!may_have_duplicate) CHECK_THAT(rig_.at_the_end(), !Catch::Contains("duplicate"));
   }
 
  private:

@@ -189,15 +189,19 @@ class WireConsumer {
     REQUIRE(wt::traffic::outcomes_in(ask_coordinator(8, 7, request), {}).at(0).error ==
             kafka::ErrorCode::kNone);
   }
-  // Returns the end of what it has received from that offset on, or nothing after a failure.
-  std::optional<std::int64_t> fetch(std::int64_t offset) {
+  // Sends a Fetch, and leaves its response unread.
+  void ask(std::int64_t offset, std::int32_t most_bytes = 1'000'000) {
     if (!leader_) leader_.emplace(rig_, client_, rig_.leader());
     kafka::FetchRequest request;
     request.topics.emplace_back().topic = "orders";
     auto& partition = request.topics.back().partitions.emplace_back();
     partition.fetch_offset = offset;
-    partition.partition_max_bytes = 1'000'000;
+    partition.partition_max_bytes = most_bytes;
     leader_->send(1, 11, request);
+  }
+  // Returns the end of what it has received from that offset on, or nothing after a failure.
+  std::optional<std::int64_t> fetch(std::int64_t offset, std::int32_t most_bytes = 1'000'000) {
+    ask(offset, most_bytes);
     const std::optional<schema::AnyMessage> response = leader_->receive();
     const auto deliveries =
         response ? wt::traffic::deliveries_in(*response, {}, {}) : std::vector<wt::traffic::Delivery>();
