@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -25,6 +26,8 @@ struct GroupReads {
   std::map<std::size_t, std::int64_t> starts;  // the first offset that each Fetch brought
   // The origins of the uncertain readers that have got each offset, with the groups that they fit.
   std::map<std::pair<std::int64_t, std::vector<std::string>>, std::set<std::uint64_t>> rivals;
+  std::set<std::uint64_t> candidates;  // the origins of all uncertain readers that fit the group
+  std::optional<std::size_t> most_candidates_at_once;
   std::int64_t checked = 0;    // No record below it is unseen.
   std::size_t next_fetch = 0;  // `checked` has taken the starts before it into account.
 
@@ -42,7 +45,10 @@ class UnseenSearch {
       if (!request.pulsar && !request.group.empty()) named_[request.client_id].insert(request.group);
       const wt::traffic::Reader* const reader = request.api == "Fetch" ? history.reader_of(request) : nullptr;
       for (const auto& [name, partition] : request.partitions) {
-        if (reader != nullptr && name == topic) reads_[{reader->group, partition}].has_other_reader = true;
+        if (reader == nullptr || name != topic) continue;
+        reads_[{reader->group, partition}].has_other_reader = true;
+        for (const std::string& group : reader->rivals)
+          reads_[{group, partition}].candidates.insert(reader->origin);
       }
     }
     for (std::size_t index = 0; index < history.requests.size(); ++index) add_lookup(index);
@@ -127,10 +133,13 @@ class UnseenSearch {
         reads.credit(delivery);
       } else if (is_rival && !reader->fits_any_group() && !reads.offsets.contains(delivery.at.offset)) {
         // If as many readers as there are rivals have worked side by side and got a record, each rival has
-        // it.
+        // it. More readers than rivals show that one has no group, and then all of them must have it.
+        if (!reads.most_candidates_at_once)
+          reads.most_candidates_at_once = lives_.most_at_once(reads.candidates);
         std::set<std::uint64_t>& readers = reads.rivals[{delivery.at.offset, reader->rivals}];
         readers.insert(reader->origin);
-        if (lives_.most_at_once(readers) >= reader->rivals.size()) reads.offsets.insert(delivery.at.offset);
+        if (lives_.most_at_once(readers) >= std::max(reader->rivals.size(), *reads.most_candidates_at_once))
+          reads.offsets.insert(delivery.at.offset);
       }
     }
   }

@@ -276,7 +276,10 @@ class Crowd {
 }  // namespace
 
 TEST_CASE("the account, the diagnosis and the judge agree with what consumers have received") {
-  for (const std::uint64_t seed : wt::test::drawn_seeds(100)) {
+  std::vector<std::uint64_t> seeds = wt::test::drawn_seeds(100);
+  // In these, a consumer without a group works among three groups that cannot be told apart.
+  seeds.insert(seeds.end(), {9260323863202643667U, 14609037814283394036U});
+  for (const std::uint64_t seed : seeds) {
     CAPTURE(seed);
     Crowd crowd(seed);
     for (int step = 0; step < 40; ++step) crowd.step();

@@ -84,7 +84,9 @@ TEST_CASE("gaps of compaction that a limit has displaced are neither received no
 TEST_CASE("a reader of a deleted topic does not hide a skip in its successor") {
   WireRig rig;
   rig.write(20);
-  REQUIRE(WireConsumer(rig, "rdkafka", "").fetch(0) == 20);
+  WireConsumer tool(rig, "rdkafka", "");
+  for (const std::int64_t offset : {0, 20}) REQUIRE(tool.fetch(offset) == 20);
+  tool.end();
   rig.run("delete_topic", R"("name":"orders")");
   rig.run("create_topic", R"("name":"orders","partitions":1)");
   rig.write(3);
