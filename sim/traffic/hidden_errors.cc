@@ -4,6 +4,7 @@
 #include "sim/kafka/server/context.h"
 #include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "sim/network/events.h"
 
 namespace wt::traffic {
 
@@ -22,8 +23,16 @@ void HiddenErrors::add(const kafka::RequestContext& request, const Place& place,
 void HiddenErrors::on_kafka_arrival(const events::KafkaArrival& event) {
   const std::uint64_t connection = event.request.connection.id;
   for (auto one = failed_.lower_bound({connection, -1, {}});
-       one != failed_.end() && one->second.connection == connection; ++one)
-    ++one->second.later_requests;
+       one != failed_.end() && one->second.connection == connection;) {
+    // Only the next request can be the one for the other watermark.
+    const bool is_over = ++one->second.later_requests > 1 && one->second.producer_id < 0;
+    one = is_over ? failed_.erase(one) : std::next(one);
+  }
+}
+
+void HiddenErrors::on_connection_end(const events::ConnectionEnd& end) {
+  failed_.erase(failed_.lower_bound({end.connection, -1, {}}),
+                failed_.lower_bound({end.connection + 1, -1, {}}));
 }
 
 void HiddenErrors::on_kafka_response(const events::KafkaResponse& event) {

@@ -36,6 +36,7 @@ class HiddenErrors final : public Observer {
   void forget() { failed_.clear(); }
 
   void on_kafka_arrival(const events::KafkaArrival& event) override;
+  void on_connection_end(const events::ConnectionEnd& end) override;
   void on_kafka_response(const events::KafkaResponse& event) override;
   void on_append(const events::Append& event) override;
 

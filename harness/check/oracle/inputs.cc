@@ -87,10 +87,13 @@ class InputReader {
   // One group of a replacement can be at work while another has yet to read.
   void note_restart(std::size_t index) {
     const ClientRequest& request = history_.requests[index];
-    if (!request.reads() || request.commits() || !is_of_replacement(history_, request)) return;
+    if (!is_of_replacement(history_, request)) return;
+    if (!request.group.empty()) restarts_.try_emplace(request.group);
+    if (!request.reads() || request.commits()) return;
     for (const std::string& topic : request.topics) {
       if (!sides_.is_service(request, topic)) continue;
       const std::vector<std::string> groups = groups_of(request, topic, history_.reader_of(request));
+      if (replacements_.emplace(request.pid, std::nullopt).second) restart_ = index;
       if (groups.size() > 1 && credit_ == Credit::bunched) continue;
       for (const std::string& group : groups) {
         if (replacements_.emplace(request.pid, group).second) restarts_[group] = index;
@@ -168,7 +171,10 @@ class InputReader {
                              ? history_.unfinished_shares.at(group).contains(at)
                              : !request.pulsar && at.offset >= committed_[{group, at.topic, at.partition}];
     topic.last_delivery = delivery.next_request;
-    input.is_open_since_restart |= is_open && delivery.next_request > restarts_[group];
+    // A service may take a new group at each start, and so abandon the one before.
+    const auto own = restarts_.find(group);
+    input.is_open_since_restart |=
+        is_open && delivery.next_request > (own == restarts_.end() ? restart_ : own->second);
     const auto attempt = topic.last_attempts.find(at.partition);
     topic.has_record_without_attempt |=
         is_open && (attempt == topic.last_attempts.end() || attempt->second < delivery.next_request ||
@@ -282,9 +288,12 @@ class InputReader {
   std::map<std::tuple<std::string, std::string, std::int32_t>, std::int64_t>
       committed_;                                             // by group and partition
   std::set<std::pair<std::string, RecordPosition>> certain_;  // The group gets these at some time.
-  std::set<std::pair<int, std::string>> replacements_;        // with each group for which they have read
-  // For each group, the first request with which the latest replacement has asked for records.
+  // The first request with which the latest replacement has asked for records, and the same for each group
+  // that a replacement has named.
+  std::size_t restart_ = 0;
   std::map<std::string, std::size_t> restarts_;
+  std::set<std::pair<int, std::optional<std::string>>>
+      replacements_;  // They have asked, for any group or for that one.
 };
 
 }  // namespace

@@ -44,23 +44,32 @@ void Readers::note_front(const events::Fetched& fetch, std::int64_t offset) {
 }
 
 // A topic that is created again uses the same offsets.
-void Readers::follow_topic(const broker::Partition& log) {
-  const broker::PartitionIdentity& identity = log.identity();
+void Readers::follow_topic(const events::FetchedRange& range) {
+  // A broker that is behind may still serve the former topic.
+  const broker::Partition* const log = leader_log(cluster_, range.topic, range.partition);
+  if (log == nullptr) return;
+  const broker::PartitionIdentity& identity = log->identity();
   const std::uint64_t partition = subject_key(identity.topic, identity.index);
   const Uuid former = std::exchange(remembered(topic_ids_, partition), identity.topic_id);
   if (!former.is_zero() && former != identity.topic_id)
     fronts_.erase(fronts_.lower_bound({partition, 0}), fronts_.upper_bound({partition, UINT64_MAX}));
 }
 
+bool Readers::has_former_fronts(const broker::Partition& log) const {
+  const auto known = topic_ids_.find(subject_key(log.identity().topic, log.identity().index));
+  return known != topic_ids_.end() && known->second != log.identity().topic_id;
+}
+
 // A reader whose group is unknown may be one of this group.
 std::int64_t Readers::fetched_offset(const std::string& group, const broker::Partition& log) const {
   const std::uint64_t partition = subject_key(log.identity().topic, log.identity().index);
+  if (has_former_fronts(log)) return -1;
   return std::max(front_of(partition, hash_text(group)).offset, front_of(partition, hash_text("")).offset);
 }
 
 void Readers::on_fetched(const events::Fetched& fetch) {
   has_lost_track_ = has_lost_track_ || fetch.follows_limit;
-  if (fetch.position != fetch.range.offset) follow_topic(*fetch.range.log);
+  if (fetch.position != fetch.range.offset) follow_topic(fetch.range);
   if (!fetch.range.is_in_response) return;
   if (fetch.range.end == fetch.range.offset) return take(fetch);
   if (fetch.position != fetch.range.offset) note_front(fetch, fetch.range.offset);
@@ -197,7 +206,7 @@ bool Readers::has_fetched_all(const std::string& group, const broker::Partition&
     const Front front = front_of(subject_key(log.identity().topic, log.identity().index), hash_text(name));
     return front.offset >= log.last_stable_offset() && cluster_.streams().exists(front.connection);
   };
-  return is_at_end(group) || is_at_end("");
+  return !has_former_fronts(log) && (is_at_end(group) || is_at_end(""));
 }
 
 std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Partition& log,

@@ -80,7 +80,8 @@ class Readers final : public Observer, Context {
   };
 
   Front front_of(std::uint64_t partition, std::uint64_t name) const;
-  void follow_topic(const broker::Partition& log);
+  void follow_topic(const events::FetchedRange& range);
+  bool has_former_fronts(const broker::Partition& log) const;
   void note_front(const events::Fetched& fetch, std::int64_t offset);
   std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
   void examine_schemas(const Name& name, const Consumer& consumer, const Patience& patience,

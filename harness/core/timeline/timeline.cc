@@ -124,9 +124,10 @@ cluster::json::array Timeline::cut_links() const {
 
 std::uint64_t Timeline::add_command(const cluster::json::object& call) {
   const CommandPhrase phrase = describe_command(call);
-  return events_.add(TimelineEvent::Kind::call, phrase.who, phrase.what)
-      .means(json_access::text_at(call, "do"), phrase.what)
-      .id;
+  std::string gist = json_access::text_at(call, "do");
+  for (const char* const field : {"partition", "offset", "count"})
+    absl::StrAppend(&gist, " ", json_access::number_at(call, field));
+  return events_.add(TimelineEvent::Kind::call, phrase.who, phrase.what).means(gist, phrase.what).id;
 }
 
 void Timeline::set_outcome(std::uint64_t event, std::string_view outcome, bool failed) {

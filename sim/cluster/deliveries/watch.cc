@@ -166,13 +166,15 @@ bool Watch::follows_lone_consumer(std::int64_t offset) const {
 }
 
 // The track is that of `key_`.
-void Watch::note_delivery(Track& track, std::string_view client, Range offsets) {
+void Watch::note_delivery(Track& track, std::string_view client, Range offsets, const Ranges* gaps) {
   if (offsets.first >= offsets.end) return;
   track.turn_to(client);
-  if (const Log* const log = find_log(key_, track.topic_id); log != nullptr && log->is_compacted) {
+  if (gaps != nullptr) {
+    for (const Range present : without({offsets}, *gaps)) track.delivered.add(present);
+  } else if (const Log* const log = find_log(key_, track.topic_id); log != nullptr && log->is_compacted) {
     // Below the gaps that are still known, any offset may have been removed.
     const Range known{std::max(offsets.first, log->removed.exact_from()), offsets.end};
-    if (known.first > offsets.first) track.lose_sight();
+    track.may_lack_past = track.may_lack_past || known.first > offsets.first;
     for (const Range present : without({known}, log->removed.covered())) track.delivered.add(present);
   } else {
     track.delivered.add(offsets);
@@ -211,18 +213,20 @@ void Watch::on_delivered(const events::Delivered& delivered) {
   const events::FetchedRange& range = delivered.fetch.range;
   const traffic::Reader& reader = *delivered.fetch.reader;
   aim_at(range.topic, range.partition, reader.group, reader.client, reader.origin);
+  std::optional<Ranges> gaps;
   if (const Log* const log = find_log(key_, delivered.topic_id); log != nullptr && log->is_compacted) {
     const Ranges present = present_in(delivered.delivery());
     RangeCounts& removed = logs_.at({key_.topic, key_.partition}).removed;
     // A response may be cut or damaged behind its last batch.
     const Range shown{range.offset, present.empty() ? range.offset : std::min(range.end, present.back().end)};
-    for (const Range gap : without(without({shown}, present), removed.covered())) removed.add(gap);
+    gaps = without({shown}, present);
+    for (const Range gap : without(*gaps, removed.covered())) removed.add(gap);
   }
   if (delivered.fetch.is_simulated) return;
   Track& track = tracks_.of(key_, delivered.topic_id);
   // The reader has become uncertain while its response was held.
   if (track.start < 0) track.begin(range.offset, range.offset);
-  note_delivery(track, range.client, {range.offset, range.end});
+  note_delivery(track, range.client, {range.offset, range.end}, gaps ? &*gaps : nullptr);
 }
 
 void Watch::on_kafka_poll(const events::KafkaPoll& poll) {

@@ -68,7 +68,8 @@ class Watch final : public Observer {
   void aim_at(std::string_view topic, std::int32_t partition, std::string_view group, std::string_view client,
               std::uint64_t instance);
   bool follows_lone_consumer(std::int64_t offset) const;
-  void note_delivery(Track& track, std::string_view client, Range offsets);
+  // `gaps` are those that the response itself has shown.
+  void note_delivery(Track& track, std::string_view client, Range offsets, const Ranges* gaps = nullptr);
   Track& track_of(const broker::Partition& log, std::string_view subscription);
 
   Cluster& cluster_;

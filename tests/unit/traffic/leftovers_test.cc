@@ -78,6 +78,7 @@ TEST_CASE("gaps of compaction that a limit has displaced are neither received no
   CHECK(rig.reading("slow")->skipped.empty());
   const Reading all = rig.reading("fast").value();
   CHECK_FALSE(all.is_complete);
+  CHECK(all.delivered.size() > 100);
   CHECK(std::ranges::all_of(all.delivered, [](const auto& one) { return one.first % 2 == 1; }));
 }
 

@@ -117,5 +117,19 @@ TEST_CASE("a group that has not read since the restart still has its input open"
   CHECK(name_of(run.verdict()) == "stuck");
 }
 
+TEST_CASE("a group that a restarted service has abandoned leaves no work undone") {
+  Script run;
+  run.feed();
+  run.request(kService, "OffsetFetch", "orders").group = "first";
+  run.read(kService, "orders", 0);
+  run.fault();
+  run.kill();
+  run.request(kReplacement, "OffsetFetch", "orders").group = "billing";
+  for (int order = 0; order < 3; ++order) run.bill(order, kReplacement);
+  run.history.end_ns += 30 * kSecond_ns;
+  const FaultFacts faults{.count = 1, .at_requests = 1, .is_restartable = true};
+  CHECK(is_survival(judge(baseline_of(billing()), {run.history}, faults).verdict.kind));
+}
+
 }  // namespace
 }  // namespace wt::harness::oracle::test::uncertain_readers
