@@ -173,7 +173,11 @@ Task<DescribedTopic> describe_offsets(RequestContext& context, const std::string
     partition.partition_index = number;
     partition.start_offset = -1;
     const SharePartitionId id(described.topic_id, number);
-    if (!known.contains(id.first) || context.broker.image().partition(id.first, number) == nullptr) continue;
+    // A move that races with a deletion can leave a state that the group does not list, and members start
+    // there.
+    const bool may_have_state =
+        known.contains(id.first) || context.broker.image().topic(kShareStateTopic) != nullptr;
+    if (!may_have_state || context.broker.image().partition(id.first, number) == nullptr) continue;
     const ShareStateCall call{ShareStateCall::Kind::summarize, {group, id.first, number}, {}};
     ShareStateCall::Response summary;
     if (failure == ErrorCode::kNone) summary = co_await context.service.shares().coordinator().ask(call);
