@@ -15,7 +15,8 @@ async function send(tank, topic, value) {
   await producer.disconnect();
 }
 
-test('orders', withWavetank({topics: ['orders']}, async tank => {
+// With the default session, kafkajs may give up before the failover.
+test('orders', withWavetank({topics: ['orders'], settings: {'broker.session.timeout.ms': 500}}, async tank => {
   const rule = await tank.on('kafka.produce.appended').topic('orders').once().crashLeader();
   await send(tank, 'orders', 'a');
   assert.equal((await tank.partition('orders')).leo, 1);  // sent twice, kept once

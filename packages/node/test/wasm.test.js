@@ -10,7 +10,10 @@ import {start, withWavetank} from 'wavetank';
 
 const wavetank = (env, ...words) => spawnSync('node_modules/.bin/wavetank', words, {encoding: 'utf8', env: {...process.env, ...env}});
 
-test('a cluster in this process serves its clients', withWavetank({inProcess: true, topics: ['orders']}, async tank => {
+// With the default session, kafkajs may give up before the failover.
+const quickFailover = {inProcess: true, topics: ['orders'], settings: {'broker.session.timeout.ms': 500}};
+
+test('a cluster in this process serves its clients', withWavetank(quickFailover, async tank => {
   await tank.on('kafka.produce.appended').topic('orders').once().crashLeader();
   const producer = new Kafka(tank.clientConfig({logLevel: logLevel.NOTHING})).producer({idempotent: true});
   await producer.connect();
