@@ -90,8 +90,8 @@ class Rows(cases.PageCase):
         leaders = collections.defaultdict(dict)  # by name and time; the last change of an instant stays
         made_or_deleted = set()
         starts = {(event[0], run["texts"][event[4]]) for event in run["events"] if run["texts"][event[5]] == "starts"}
-        for us, _, kind, _, *texts, _ in run["events"]:
-            who, what, result = (run["texts"][text] for text in texts)
+        for us, _, kind, _, *rest in run["events"]:
+            who, what, result = (run["texts"][text] for text in rest[:3])
             if run["kinds"][kind] == "topic" and re.search("is (created|deleted)", what):
                 made_or_deleted.add(us)
             for name, leader, epoch in re.findall(r"(\w+-\d): leader \w+ → (\w+), epoch (\d+)", what):
