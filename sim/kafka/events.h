@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "sim/kafka/wire/error_code.h"
@@ -127,13 +128,13 @@ struct GroupChange {
   std::int32_t epoch = 0;  // the generation, or the epoch of the member or else of the group
 };
 
-// A response tells a consumer how many partitions it has.
+// A response tells a consumer which partitions it has.
 struct Assignment {
   std::string_view client;
   std::uint64_t connection = 0;
   std::string_view group;
   std::string_view member;
-  std::size_t partitions = 0;
+  std::span<const std::uint64_t> partitions{};  // by subject_key()
 };
 
 // A share group has tried to copy these records to its dead letter topic.

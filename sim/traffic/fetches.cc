@@ -16,7 +16,7 @@ namespace {
 
 // A consumer that is no member and has not fetched for so long is taken to have ended.
 constexpr DurationNs kLongestPause_ns = kMinute_ns;
-constexpr std::size_t kMostAssigned = 10'000;
+constexpr std::size_t kMostAssigned = 100'000;
 
 template <class Event>
 OffsetLookups::Key key_of(const Event& event) {
@@ -81,7 +81,12 @@ void Fetches::on_assignment(const events::Assignment& assignment) {
     groups.erase(groups.begin());
   }
   groups.emplace_back(assignment.group);
-  if (assigned_.size() < kMostAssigned) assigned_.insert(hash_text(assignment.group));
+  const std::uint64_t group = hash_text(assignment.group);
+  const std::uint64_t client = hash_text(assignment.client);
+  for (const std::uint64_t partition : assignment.partitions) {
+    if (assigned_.size() < kMostAssigned || assigned_.contains({group, partition}))
+      assigned_[{group, partition}] = client;
+  }
 }
 
 void Fetches::on_offset_lookup(const events::OffsetLookup& lookup) {
@@ -211,12 +216,12 @@ Fetches::Attribution Fetches::begin_life(const Key& key, const std::vector<Looku
   const auto may_be_taken = [&lookups](const Lookup* one) { return one->claims >= lookups.size(); };
   if (std::ranges::all_of(lookups, may_be_taken) && may_have_ended(key, namesakes.stopped)) groups.emplace();
   // A test or a monitor may have asked for the offsets of a group whose member has another client id.
-  const auto joined = joined_.find(range.client);
   const auto is_of_outsider = [&](const Lookup* one) {
     // The facts of a large group are too costly to take for each of its consumers.
-    const bool is_member = joined != joined_.end() && std::ranges::count(joined->second, one->group) > 0;
-    return !is_member && (assigned_.size() == kMostAssigned || assigned_.contains(hash_text(one->group))) &&
-           facts_of(one->group).is_held_by_other(key);
+    const auto holder = assigned_.find({hash_text(one->group), key.first});
+    const bool may_be_other =
+        holder == assigned_.end() ? assigned_.size() == kMostAssigned : holder->second != key.second;
+    return may_be_other && facts_of(one->group).is_held_by_other(key);
   };
   if (std::ranges::any_of(lookups, is_of_outsider)) groups.emplace();
   Attribution found = follow(lookups, std::move(groups), range);

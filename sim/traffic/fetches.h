@@ -146,7 +146,8 @@ class Fetches final : public Observer {
   Forgotten forgotten_simulated_;                         // by client id
   Forgotten forgotten_members_;                           // the same
   Forgotten forgotten_streams_;                           // by Key
-  std::set<std::uint64_t> assigned_;  // The groups that have had members. Once it is full, any may have.
+  // The client id that was last assigned each partition of each group. Once it is full, others are unknown.
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> assigned_;
   // One Fetch may ask about the same groups for thousands of partitions.
   std::map<std::string, GroupFacts> groups_;
   std::uint64_t groups_step_ = 0;

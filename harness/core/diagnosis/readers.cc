@@ -19,7 +19,7 @@ void Readers::on_assignment(const events::Assignment& assignment) {
   const std::uint64_t member = hash_text(assignment.member);
   const std::optional<Membership> membership = Membership::of(cluster_, group);
   members_.assign({group, member}, std::string(assignment.client), assignment.connection,
-                  assignment.partitions, membership);
+                  assignment.partitions.size(), membership);
   if (membership) waiting_.assign(group, *membership, member);
 }
 

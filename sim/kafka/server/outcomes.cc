@@ -254,15 +254,18 @@ void trace_group_client(const RequestContext& context, std::string_view group) {
   context.process.trace("kafka.group_client"_label, client, name, context.connection.id);
 }
 
-template <class Topics>
+template <class Topics, class Name>
 void trace_assignment(const RequestContext& context, std::string_view group, std::string_view member,
-                      const Topics& topics) {
-  std::size_t count = 0;
-  for (const auto& topic : topics) count += topic.partitions.size();
+                      const Topics& topics, Name name_of) {
+  std::vector<std::uint64_t> partitions;
+  for (const auto& topic : topics) {
+    const std::string name = name_of(topic);
+    for (const std::int32_t index : topic.partitions) partitions.push_back(subject_key(name, index));
+  }
   trace_group_client(context, group);
-  context.process.trace("kafka.assigned"_label, hash_text(member), count);
+  context.process.trace("kafka.assigned"_label, hash_text(member), partitions.size());
   observe(context.process,
-          events::Assignment{context.client_id, context.connection.id, group, member, count});
+          events::Assignment{context.client_id, context.connection.id, group, member, partitions});
 }
 
 template <class Topics, class Name>
@@ -288,13 +291,17 @@ void trace_directions(const RequestContext& context, const schema::AnyMessage& r
       synced != nullptr && !synced->assignment.empty()) {
     const auto& request = context.body<SyncGroupRequest>();
     const auto assignment = parse_assignment(synced->assignment);
-    if (assignment && request.protocol_type.value_or("consumer") == "consumer")
-      trace_assignment(context, request.group_id, request.member_id, assignment->assigned_partitions);
+    if (assignment && request.protocol_type.value_or("consumer") == "consumer") {
+      trace_assignment(context, request.group_id, request.member_id, assignment->assigned_partitions,
+                       [](const auto& topic) { return topic.topic; });
+    }
   } else if (const auto* beat = response.get<ConsumerGroupHeartbeatResponse>();
              beat != nullptr && beat->assignment) {
     const auto& request = context.body<ConsumerGroupHeartbeatRequest>();
     trace_assignment(context, request.group_id, beat->member_id.value_or(request.member_id),
-                     beat->assignment->topic_partitions);
+                     beat->assignment->topic_partitions, [&context](const auto& topic) {
+                       return name_or_id(context.broker, {}, topic.topic_id);
+                     });
   } else if (const auto* fetched = response.get<OffsetFetchResponse>()) {
     trace_committed(context, context.body<OffsetFetchRequest>().group_id, fetched->topics,
                     [](const auto& topic) { return topic.name; });

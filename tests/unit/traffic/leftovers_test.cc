@@ -24,6 +24,9 @@ TEST_CASE("the former holder's long poll does not use up the OffsetFetch of the 
 TEST_CASE("a tool that has asked for a group's offsets does not read for its member") {
   WireRig rig;
   rig.write(3);
+  // An earlier member of the group may have had the tool's client id.
+  if (GENERATE(false, true))
+    observe(rig.simulated.kernel(), events::Assignment{"rdkafka", 0, "billing", "m"});
   WireConsumer billing(rig, "billing-service", "billing");
   billing.join();
   billing.look_up();
