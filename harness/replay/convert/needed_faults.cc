@@ -73,15 +73,25 @@ std::vector<Trouble> troubles_caused_by(const std::set<std::string>& sorts, cons
   return gone;
 }
 
-// Raw steps repeat a write whatever its response was, so the log has the copy even without the fault. Only
-// the write that expects no acknowledgement tells a duplicate from a record that was written twice.
 bool is_raw_write(const Step& step) {
   return (step.word() == "request" && text_at(step.call, "api") == "Produce") ||
          (step.word() == "pulsar_request" && text_at(step.call, "command") == "SEND");
 }
 
+// Kafka's responses have an "errorCode", which is 0 without an error, and Pulsar's have an "error".
+bool has_error(const json::value& part) {
+  if (!part.is_object()) return std::ranges::any_of(items(part), has_error);
+  return member(part, "errorCode").is_string() || member(part, "error").is_string() ||
+         std::ranges::any_of(part.get_object(), has_error, [](const auto& field) { return field.value(); });
+}
+
+bool expects_failure(const Step& step) {
+  if (!step.expect) return false;
+  return step.expect->contains("error") ||
+         (step.expect->contains("response") && has_error(json::parse(text_at(*step.expect, "response"))));
+}
+
 bool can_assert(const Step& step, const Trouble& trouble) {
-  if (trouble.kind == Trouble::Kind::duplicate && is_raw_write(step)) return true;
   if (step.word() == "pulsar_request") return text_at(step.call, "receive") == "message";
   if (step.word() == "request")
     return requests::traits_of(text_at(step.call, "api")).purpose == requests::Purpose::fetch;
@@ -92,11 +102,20 @@ bool can_assert(const Step& step, const Trouble& trouble) {
 }
 
 void relax_other_steps(Scenario& scenario, const std::vector<Trouble>& troubles) {
+  const bool has_duplicate = std::ranges::count(troubles, Trouble::Kind::duplicate, &Trouble::kind) > 0;
   std::set<std::string> asserting;  // The names of such steps in the background.
+  std::set<std::string> writes;     // the same for raw writes
   for (Step& step : scenario.steps) {
+    const auto ends_one_of = [&step](const std::set<std::string>& names) {
+      return step.word() == "operation" && names.contains(text_at(step.call, "id"));
+    };
+    if (is_raw_write(step)) writes.insert(step.name);
+    // Raw steps repeat a write whatever its response was, so the log has the copy even without the fault.
+    // Only the write that expects a failure tells a duplicate from a record that was written twice.
+    if (has_duplicate && (is_raw_write(step) || ends_one_of(writes)) && expects_failure(step)) continue;
     if (std::ranges::any_of(troubles, [&step](const Trouble& one) { return can_assert(step, one); })) {
       asserting.insert(step.name);
-    } else if (step.word() != "operation" || !asserting.contains(text_at(step.call, "id"))) {
+    } else if (!ends_one_of(asserting)) {
       step.may_fail = true;
     }
   }
