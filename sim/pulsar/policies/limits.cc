@@ -230,6 +230,8 @@ TopicLimits limits_of(const controller::MetadataImage& image, const controller::
   limits.delay_tick_ms = std::clamp<std::int64_t>(member_of(policies.members("delayedDelivery"), "tickTime"),
                                                   0, std::numeric_limits<std::int32_t>::max());
   const BrokerSettings settings(image, file);
+  limits.delay_wheel_ms = std::clamp<std::int64_t>(settings.number("delayedDeliveryTickTimeMillis"), 1,
+                                                   std::numeric_limits<std::int32_t>::max());
   limits.is_only_pulsars = topic.property(kOnlyPulsarProperty) != nullptr;
   limits.inactive = inactive_topics_of(policies, settings, limits.is_only_pulsars);
   limits.retention = retention_of(policies, limits.is_only_pulsars);

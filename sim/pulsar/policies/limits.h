@@ -66,6 +66,7 @@ struct TopicLimits {
       360;             // The sequence id of a producer is kept so long after it has left.
   bool delays = true;  // messages that are to come later wait for their time
   std::int64_t delay_tick_ms = 0;
+  std::int64_t delay_wheel_ms = 1;
   bool has_strict_delays = false;
   bool creates_subscriptions = true;
   bool wants_encryption = false;

@@ -52,6 +52,11 @@ std::int64_t DelayTick::due_ms(std::int64_t now_ms) const {
   return is_strict ? now_ms : cutoff_ms(now_ms) - precision_ms(tick_ms) + 1;
 }
 
+std::int64_t DelayTick::firing_ms(std::int64_t time_ms) const {
+  return (std::min(time_ms, std::numeric_limits<std::int64_t>::max() - wheel_ms) + wheel_ms - 1) / wheel_ms *
+         wheel_ms;
+}
+
 std::int64_t deliver_at_ms(const Slice& entry) {
   ByteReader in(entry.bytes());
   ByteReader metadata(in.take(in.u32()));

@@ -20,6 +20,7 @@ std::int64_t deliver_at_ms(const Slice& entry);
 struct DelayTick {
   std::int64_t tick_ms = 0;
   bool is_strict = false;
+  std::int64_t wheel_ms = 1;  // The broker's timer wheel turns this often, whatever a policy says.
 
   // A message for this time or an earlier one is not delayed at all.
   std::int64_t cutoff_ms(std::int64_t now_ms) const { return is_strict ? now_ms : now_ms + tick_ms; }
@@ -27,6 +28,8 @@ struct DelayTick {
   std::int64_t rounded_ms(std::int64_t deliver_at_ms) const;
   // Returns the latest such time that is due.
   std::int64_t due_ms(std::int64_t now_ms) const;
+  // Returns when a timer for that time fires.
+  std::int64_t firing_ms(std::int64_t time_ms) const;
 };
 
 class DelayedMessages {

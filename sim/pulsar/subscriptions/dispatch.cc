@@ -145,7 +145,7 @@ void Subscription::arm() {
   process_.cancel(due_);
   const std::optional<std::int64_t> next_ms = delayed_.next_due_ms();
   if (!next_ms || consumers_.empty() || delayed_.is_due(limits_.tick.due_ms(to_ms(process_.now())))) return;
-  const std::int64_t at_ms = std::max(*next_ms, last_tick_ms_ + limits_.tick.tick_ms);
+  const std::int64_t at_ms = limits_.tick.firing_ms(std::max(*next_ms, last_tick_ms_ + limits_.tick.tick_ms));
   due_ = process_.schedule_at(from_ms(at_ms), TimerKind::protocol, &Subscription::due_event, this);
 }
 

@@ -293,7 +293,7 @@ SubscriptionLimits Topic::limits_of_subscription() const {
   limits.ack_ranges = limits_.pausing_ack_ranges.value_or(limits.ack_ranges);
   limits.key_ring = limits_.key_ring;
   limits.delays = limits_.delays;
-  limits.tick = {limits_.delay_tick_ms, limits_.has_strict_delays};
+  limits.tick = {limits_.delay_tick_ms, limits_.has_strict_delays, limits_.delay_wheel_ms};
   limits.clock_lead_ns = clock_lead_ns_;
   limits.counts_redeliveries = limits_.counts_redeliveries;
   limits.acknowledges_batch_indexes = limits_.acknowledges_batch_indexes;

@@ -277,7 +277,29 @@ TEST_CASE("a message that is due within the tick is not delayed, unless delivery
   tank.delay_ms = 900;
   tank.write({"a"});
   CHECK(tank.next_message(consumer, 850 * kMillisecond_ns) == (is_strict ? "" : "a"));
-  CHECK(tank.next_message(consumer) == (is_strict ? "a" : ""));
+  CHECK(tank.next_message(consumer, 2 * kSecond_ns) == (is_strict ? "a" : ""));
+}
+
+// Pulsar 4.2.4 delivered 40 such messages at the turns of its wheel, from 337 ms early to 780 ms late.
+TEST_CASE("a delayed message comes at a turn of the broker's timer wheel, so mostly after its time") {
+  Tank tank;
+  auto consumer = tank.client(tank.leader("one"));
+  REQUIRE(tank.subscribe(consumer, tank.subscription("one", "s", SubscriptionType::shared)));
+  const auto now_ms = [&tank] { return to_ms(tank.cluster.kernel().now()); };
+  tank.delay_ms = 3000;
+  int early = 0;
+  for (int round = 0; round < 40; ++round) {
+    tank.run((round * 137 % 1000) * kMillisecond_ns);
+    const std::int64_t due_ms = now_ms() + tank.delay_ms;
+    tank.write({"a"});
+    REQUIRE(tank.next_message(consumer, 5 * kSecond_ns) == "a");
+    CHECK(now_ms() % 1000 < 20);
+    CHECK(now_ms() - due_ms > -512);
+    CHECK(now_ms() - due_ms < 1020);
+    early += static_cast<int>(now_ms() < due_ms);
+  }
+  CHECK(early > 0);
+  CHECK(early < 20);
 }
 
 TEST_CASE("a consumer joins a loaded subscription while the metadata store is away") {
