@@ -67,6 +67,7 @@ class CampaignCall {
     require_of_campaign(campaign_.gdb.empty(),
                         "Campaign::gdb needs run_with(), as in the line that repeats a failure.");
     search::Played baseline_run = play_baseline_run();
+    if (result_.failures.empty()) take_untried_work(baseline_run);
     if (!result_.failures.empty()) return finish();
     require_of_campaign(campaign_.promises.empty() || baseline_run.baseline != nullptr,
                         "Campaign::promises needs a function that comes from with_oracle().");
@@ -108,6 +109,8 @@ class CampaignCall {
     search::Played baseline_run = play_baseline_run();
     if (!result_.failures.empty())
       throw Error(ErrorCode::invalid_argument, "The program fails without faults: " + finish().report());
+    take_untried_work(baseline_run);
+    if (!result_.failures.empty()) throw Error(ErrorCode::invalid_argument, result_.failures.front().what);
     const search::SearchState state = list_faults(baseline_run);
     const auto probe = [this](const Fault& fault) {
       search::Script script{{{typed(fault)}, settings_.seed}};
@@ -206,6 +209,14 @@ class CampaignCall {
     search::Played baseline_run = player_.play(script);
     take_run(script, baseline_run);
     return baseline_run;
+  }
+
+  void take_untried_work(const search::Played& baseline_run) {
+    const UntriedWork work = untried_work(baseline_run);
+    if (work.is_all) return result_.failures.push_back({.check = "inconclusive", .what = work.sentence});
+    if (work.sentence.empty()) return;
+    note(work.sentence);
+    shared_->tally.print_once(work.sentence);
   }
 
   search::SearchState list_faults(search::Played& baseline_run) {

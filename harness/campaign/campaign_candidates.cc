@@ -1,5 +1,7 @@
 #include "harness/campaign/campaign_candidates.h"
 
+#include <absl/strings/str_join.h>
+
 #include <algorithm>
 
 namespace wavetank {
@@ -73,6 +75,29 @@ std::vector<faults::Fault> call_faults(const search::Played& played, std::uint64
       all.push_back(calls::find_call_fault(name)->at(occurrences[place - 1]));
   }
   return all;
+}
+
+UntriedWork untried_work(const search::Played& baseline_run) {
+  bool has_tried_work = !baseline_run.own_passes.empty();
+  std::vector<std::string> writes;
+  std::vector<std::string> all;
+  for (const faults::RequestRow& request : faults::kRequests) {
+    if (!request.changes_state() && !request.kinds.has(faults::Kind::kill_during)) continue;
+    const auto passes = baseline_run.passes.find(faults::counter_name(request));
+    if (passes != baseline_run.passes.end() && passes->second > 0) {
+      has_tried_work = true;
+    } else if (const std::string api(request.name); baseline_run.real_apis.contains(api)) {
+      all.push_back(api);
+      if (request.changes_state()) writes.push_back(api);
+    }
+  }
+  // A function often reads its result after it has healed the cluster.
+  const std::vector<std::string>& named = has_tried_work ? writes : all;
+  if (named.empty()) return {};
+  return {"No fault can reach " + absl::StrJoin(named, ", ") +
+              ", which the clients send only after run.heal(). If that is the work under test, wait for it "
+              "before you heal the cluster.",
+          !has_tried_work};
 }
 
 std::vector<Fault> candidate_faults(const search::Played& baseline_run, const search::Catalogue& catalogue,

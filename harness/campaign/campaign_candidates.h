@@ -12,6 +12,13 @@ namespace sim {
 // for the source of its input, so a function that it judges gets none.
 std::vector<faults::Fault> call_faults(const search::Played& played, std::uint64_t passes);
 
+// What real clients have done only after Run::heal(), so that no fault can reach it.
+struct UntriedWork {
+  std::string sentence;  // It is empty if there is none.
+  bool is_all = false;   // No client's work and no point of the function gets a fault.
+};
+UntriedWork untried_work(const search::Played& baseline_run);
+
 // `probe` plays a run with one fault, because a program passes some points only while it recovers.
 std::vector<Fault> candidate_faults(const search::Played& baseline_run, const search::Catalogue& catalogue,
                                     std::uint64_t passes,

@@ -160,7 +160,9 @@ class FaultDrawer {
     const bool has_effect = faults::row_of(outage.kind).has(faults::loses_response) &&
                             !faults::row_of(outage.kind).has(faults::loses_request);
     const bool changes_state = !outage.has_rule() || faults::changes_state(outage.site.api);
-    calls_.weights.push_back(!changes_state ? 1 : has_effect ? 3 : 2);
+    // A real client has dozens of other outages, and a simulated one only a few.
+    const std::uint64_t with_effect = outage.has_rule() ? 9 : 3;
+    calls_.weights.push_back(!changes_state ? 1 : has_effect ? with_effect : 2);
   }
 
   // The ranges arrive in the order of their points. Inside the cluster, the points that share the first word

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/campaign/campaign_explain.h"
+#include "harness/core/diagnosis/client_defects.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/host/system/test_run.h"
 
@@ -111,6 +112,12 @@ search::Played CampaignPlayer::play_and_watch(const search::Script& script, bool
     assertions_.emplace(played.failure, *run.assertion());
     if (!run.assertion()->is_printed) return;
     played.ends_search = true;
+    // Catch2 has counted the assertion, so nothing can excuse it.
+    if (const std::string defect = std::exchange(played.known_stall, ""); !defect.empty()) {
+      played.failure_text += "\n  A known defect: " + defect + ". " +
+                             wt::harness::diagnosis::client_defect::remedy_of(defect) +
+                             " With run.expect in place of this assertion, it is only a note.";
+    }
     for (const faults::Fault& fault : script.trial.faults) printed_.injected.push_back(published(fault));
     if (campaign().explain) explain_run(run, campaign().recording_folder, usual_recording_, printed_);
   });

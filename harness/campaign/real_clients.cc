@@ -184,6 +184,9 @@ void RealClients::end(search::Played& played) {
   stop_flow();
   played.has_real_clients = true;
   played.remarks.trace = digest_of(history_);
+  if (run_.script().counts_passes) {
+    for (const auto& request : history_.requests) played.real_apis.insert(request.api);
+  }
   if (run_.failed()) {
     const std::string loss = oracle::describe_known_loss(history_, search::facts_of(run_.script().trial));
     if (!loss.empty()) return run_.explain_failure(loss);

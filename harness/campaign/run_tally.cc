@@ -25,9 +25,9 @@ void print_coverage(std::uint64_t runs, const Coverage& coverage) {
 
 RunTally::~RunTally() {
   if (runs_ > 1 && !has_failed_run_ && prints_progress_) print_coverage(runs_, covered_.coverage());
-  if (runs_ > 1 && faults_ > 0 && prints_progress_)
-    std::fprintf(stderr, "wavetank: %" PRIu64 " of %" PRIu64 " faults fired in %" PRIu64 " runs.\n", fired_,
-                 faults_, runs_);
+  if ((runs_ > 1 ? faults_ > 0 : fired_ < faults_ && !has_failed_run_) && prints_progress_)
+    std::fprintf(stderr, "wavetank: %" PRIu64 " of %" PRIu64 " faults fired in %s.\n", fired_, faults_,
+                 wt::harness::counted(static_cast<std::int64_t>(runs_), "run").c_str());
   if (runs_ > 0 && empty_runs_ == runs_)
     std::fputs("wavetank: No record was written by a client in any run of a campaign.\n", stderr);
   std::fputs(omissions_text().c_str(), stderr);

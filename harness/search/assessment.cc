@@ -87,7 +87,11 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
   facts.rebalances = trial.has({rebalance});
   facts.evicts = has(faults::evicts);
   facts.refuses = trial.has({refused});
-  facts.gives_retriable_error = has(faults::gives_retriable_error);
+  const auto gives_default_error = [](const Fault& fault) {
+    return fault.kind == point && fault.action.starts_with("answer") && fault.error.empty();
+  };
+  facts.gives_retriable_error =
+      has(faults::gives_retriable_error) || std::ranges::any_of(trial.faults, gives_default_error);
   facts.loses_request = has(faults::loses_request);
   facts.loses_response = has(faults::loses_response);
   facts.delays_response = has(faults::delays_response);

@@ -442,7 +442,9 @@ SearchState list_function_faults(Player& player, const Settings& settings, Playe
   }
   if (!baseline_run.has_processes() || baseline_run.has_simulated_clients)
     std::ranges::move(faults::request_faults(baseline_run.passes, passes), back_inserter(catalogue.listed));
-  for (Fault& fault : faults::point_faults(baseline_run.passes, passes)) {
+  const bool has_real_clients = baseline_run.has_real_clients || baseline_run.has_processes();
+  const auto list_points = has_real_clients ? faults::point_faults_of_real_clients : faults::point_faults;
+  for (Fault& fault : list_points(baseline_run.passes, passes)) {
     // Nobody releases what is held, and the program may wait for it. A delay does the same for a while.
     if (fault.action != "hold") catalogue.listed.push_back(std::move(fault));
   }

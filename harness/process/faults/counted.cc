@@ -97,6 +97,23 @@ std::vector<Fault> point_faults(const Passes& passes, std::uint64_t count) {
   return faults;
 }
 
+// request_faults() has the errors that precede a request's effect, and the points of a produce have its own.
+std::vector<Fault> point_faults_of_real_clients(const Passes& passes, std::uint64_t count) {
+  std::vector<Fault> faults = point_faults(passes, count);
+  std::erase_if(faults, [](const Fault& fault) {
+    return fault.action.starts_with("answer") &&
+           point_serves(fault.point, FaultProtocol::kafka, FaultRequest::any);
+  });
+  for (const RequestRow& request : kRequests) {
+    if (!request.changes_state() || request.retriable_error != "NOT_COORDINATOR") continue;
+    const Fault fault = rule_fault("kafka.request.answered", "answer_after", {std::string(request.name)},
+                                   std::string(request.retriable_error));
+    for (const std::uint64_t nth : spread(passes_of(passes, request.name), count))
+      faults.push_back(fault.at(nth));
+  }
+  return faults;
+}
+
 std::vector<Fault> request_faults(const Passes& passes, std::uint64_t count) {
   std::vector<Fault> faults;
   for (const RequestRow& request : kRequests) {

@@ -9,6 +9,10 @@ add_executable(own_code_tests processor_test.cc runs_test.cc)
 target_include_directories(own_code_tests PRIVATE ${wavetank_SOURCE_DIR})
 target_link_libraries(own_code_tests PRIVATE wavetank::scheduler PkgConfig::rdkafka_cpp rapidcheck wt_catch)
 
+add_executable(own_code_asserting asserting_test.cc)
+target_include_directories(own_code_asserting PRIVATE ${wavetank_SOURCE_DIR})
+target_link_libraries(own_code_asserting PRIVATE wavetank::scheduler PkgConfig::rdkafka_cpp wt_catch)
+
 function(add_cases name labels cases tag)
   wt_catch_test(own_code.${name} ${labels} 1800 own_code_tests ${tag})
   set_tests_properties(own_code.${name} PROPERTIES ENVIRONMENT
@@ -23,6 +27,6 @@ function(add_programs name labels)
   set_tests_properties(own_code.${name} PROPERTIES LABELS "${labels};needs:own_code_tests" TIMEOUT 1800
                        ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR}")
 endfunction()
-add_programs(endings merge Endings)
+add_programs(endings "merge;needs:own_code_asserting" Endings)
 add_programs(tools searches Tools Repeats)
 add_programs(bridge "searches;registry" Bridge)

@@ -7,6 +7,7 @@
 
 #include "tests/catch.h"
 #include "tests/search/own_code/processor.h"
+#include "tests/search/own_code/reader.h"
 
 namespace wt::test {
 namespace {
@@ -183,20 +184,50 @@ TEST_CASE("The time of a campaign is real time", "[runs]") {
 }
 
 TEST_CASE("A known stall of librdkafka is a note with its remedy", "[runs]") {
-  const auto program = [](sim::Run& run) {
-    run.cluster().create_topic("orders");
-    run.cluster().write("orders", "tea");
-    const auto consumer = create_client<RdKafka::KafkaConsumer>(run.cluster().client_config("billing"));
-    check(consumer->subscribe({"orders"}));
-    bool has_order = false;
-    for (int polls = 0; polls < 120 && !has_order; ++polls)
-      has_order = std::unique_ptr<RdKafka::Message>(consumer->consume(1000))->err() == RdKafka::ERR_NO_ERROR;
-    consumer->close();
-    run.expect(has_order, "stalls");
-  };
+  const auto program = [](sim::Run& run) { run.expect(reads_an_order(run), "stalls"); };
   const sim::Result result = sim::Campaign().run_with(program, {{"retriable error to OffsetFetch #1"}});
   CHECK(result.failures.empty());
   CHECK_THAT(result.report(), Contains("known defect") && Contains("Create a new consumer"));
+}
+
+TEST_CASE("The same stall is a note if a fault of the cluster causes it", "[runs]") {
+  const auto program = [](sim::Run& run) { run.expect(reads_an_order(run), "stalls"); };
+  int stalls = 0;
+  for (std::uint64_t nth = 8; nth < 20; ++nth) {
+    const sim::Result result = sim::Campaign().run_with(program, {{"kafka.request.received", "answer", nth}});
+    if (!Contains("its first OffsetFetch").match(result.report())) continue;
+    ++stalls;
+    CHECK(result.failures.empty());
+  }
+  CHECK(stalls > 0);
+}
+
+TEST_CASE("Real clients get only errors that fit their request", "[runs]") {
+  const std::vector<sim::Fault> faults = sim::Campaign().faults(reads_an_order);
+  for (const sim::Fault& fault : faults) {
+    CAPTURE(fault.name());
+    if (fault.point.starts_with("kafka.request.") && fault.action.starts_with("answer"))
+      CHECK(fault.api != "");
+  }
+  const sim::Fault late{"kafka.request.answered", "answer_after", 1, "OffsetCommit", "NOT_COORDINATOR"};
+  CHECK(std::ranges::count(faults, late) == 1);
+  CHECK(sim::Campaign().run_with(reads_an_order, {late}).ok());
+}
+
+TEST_CASE("Work that follows heal() is named, and a campaign with no other is inconclusive", "[runs]") {
+  const bool reads_first = GENERATE(false, true);
+  const auto program = [reads_first](sim::Run& run) {
+    const auto producer = producer_for(run.cluster());
+    run.cluster().advance(1s);
+    reads_first ? (void)reads_an_order(run) : (void)run.cluster().create_topic("orders");
+    run.heal();
+    produce_and_flush(*producer, "orders", "jam");
+  };
+  const sim::Campaign campaign{.only = 1};
+  const sim::Result result = campaign.run(program);
+  CHECK_THAT(result.report(), Contains("No fault can reach Produce, which"));
+  CHECK(result.ok() == reads_first);
+  if (!reads_first) CHECK_THROWS_WITH(campaign.faults(program), Contains("only after run.heal()"));
 }
 
 TEST_CASE("A record that librdkafka loses after an abort fails the run by itself", "[runs]") {

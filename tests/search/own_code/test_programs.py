@@ -40,6 +40,11 @@ class Endings(Inside):
             self.assertIn(f'run_with(program, {{{{"{REFUSAL}"}}}}, "{way}");', said)
             self.assertEqual("has not returned" in said, way in ("blocks", "sleeps"), said)
 
+    def test_a_stall_that_catch2_has_counted_fails_its_run(self):
+        said = self.outside(str(BUILD / "bin/own_code_asserting"), code=1).stdout
+        for words in "ok: 0", "A known defect: librdkafka never fetches", '{{"retriable error to OffsetFetch #1"}}':
+            self.assertIn(words, said)
+
     def test_the_program_lists_its_tests_without_the_scheduler(self):
         self.environment["WAVETANK_PROGRAM"] = "/nowhere"
         self.assertEqual(self.outside(TESTS, "--list-tags", code=None).stderr, "")
