@@ -32,12 +32,13 @@ build_module() {
 # Both builds share the folder, because clang's profile names file-local functions by the path of their source.
 train_profile() {
   local folder="$build_root/profiled" counts sources
+  local both="-Wno-pass-failed"  # libstdc++ asks to unroll loops that clang cannot always unroll.
   counts=$(realpath -m "$folder/counts")
   sources=$(find CMake* cmake include sim harness packages/making/training.py -type f -print0 | sort -z | xargs -0 cat | cksum)
   setup_group profile
   if [ "$(cat "$folder/.trained" 2>/dev/null)" != "$sources" ]; then
     rm -rf "$counts" "$folder/.trained"
-    configure profiled "-DCMAKE_CXX_FLAGS=-fprofile-generate=$counts"
+    configure profiled "-DCMAKE_CXX_FLAGS=-fprofile-generate=$counts $both"
     # ninja would keep an object that the training does not rebuild, and lld refuses to link objects of two profiles.
     ninja -C "$folder" -t clean >/dev/null
     compile "$folder" training_programs
@@ -47,7 +48,7 @@ train_profile() {
     printf '%s' "$sources" >"$folder/.trained"
   fi
   # The warning is about functions that differ between the two builds, and so have no counts.
-  local flags="-fprofile-use=$counts/merged.profdata -Wno-backend-plugin -flto=thin -fuse-ld=lld"
+  local flags="-fprofile-use=$counts/merged.profdata -Wno-backend-plugin $both -flto=thin -fuse-ld=lld"
   configure profiled "-DCMAKE_CXX_FLAGS=$flags -Wl,--thinlto-cache-dir=$counts/linked"
 }
 
