@@ -176,7 +176,12 @@ Child start(char** command) {
 // The value of "kafka" in the server's first line.
 std::string read_bootstrap(int output) {
   std::string line;
-  for (char c = 0; line.size() < 65'536 && read(output, &c, 1) == 1 && c != '\n';) line.push_back(c);
+  // A call for each byte would count against the server with the longest line.
+  for (char chunk[4096]; line.size() < 65'536 && !line.contains('\n');) {
+    const ssize_t size = read(output, chunk, sizeof chunk);
+    if (size <= 0) break;
+    line.append(chunk, static_cast<std::size_t>(size));
+  }
   const std::string key = "\"kafka\":\"";
   const std::size_t from = line.find(key);
   if (from == std::string::npos) return {};
