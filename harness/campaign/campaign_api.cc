@@ -25,7 +25,8 @@ using Program = FunctionPlayer::Program;
 
 constexpr std::size_t kMostNotes = 50;
 constexpr const char* kNoFault =
-    "The campaign has no fault to try, because its function uses no client and never calls run.fault().";
+    "The campaign has no fault to try, because its function uses no client before run.heal(), and never "
+    "calls run.fault().";
 
 void require_of_campaign(bool holds, const std::string& message) {
   if (!holds) throw Error(ErrorCode::invalid_argument, message);

@@ -1,5 +1,6 @@
 #include "harness/campaign/campaign_candidates.h"
 
+#include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
@@ -78,25 +79,27 @@ std::vector<faults::Fault> call_faults(const search::Played& played, std::uint64
 }
 
 UntriedWork untried_work(const search::Played& baseline_run) {
-  bool has_tried_work = !baseline_run.own_passes.empty();
-  std::vector<std::string> writes;
-  std::vector<std::string> all;
-  for (const faults::RequestRow& request : faults::kRequests) {
-    if (!request.changes_state() && !request.kinds.has(faults::Kind::kill_during)) continue;
+  const auto is_work = [](const auto& counted) {
+    const wt::requests::Purpose purpose = wt::requests::traits_of(counted.first).purpose;
+    return purpose != wt::requests::Purpose::lookup && purpose != wt::requests::Purpose::session;
+  };
+  // These counters include the requests of simulated clients.
+  const auto is_counted_work = [&baseline_run](const faults::RequestRow& request) {
     const auto passes = baseline_run.passes.find(faults::counter_name(request));
-    if (passes != baseline_run.passes.end() && passes->second > 0) {
-      has_tried_work = true;
-    } else if (const std::string api(request.name); baseline_run.real_apis.contains(api)) {
-      all.push_back(api);
-      if (request.changes_state()) writes.push_back(api);
-    }
+    return request.role != faults::Role::lookup && passes != baseline_run.passes.end() && passes->second > 0;
+  };
+  const bool has_tried_work = !baseline_run.own_passes.empty() ||
+                              std::ranges::any_of(baseline_run.early_requests, is_work) ||
+                              std::ranges::any_of(faults::kRequests, is_counted_work);
+  std::vector<std::string> named;
+  for (const auto& late : baseline_run.late_requests) {
+    // A function often reads its result after it has healed the cluster.
+    if (has_tried_work ? faults::changes_state(late.first) : is_work(late))
+      named.push_back(absl::StrCat(late.second, " ", late.first));
   }
-  // A function often reads its result after it has healed the cluster.
-  const std::vector<std::string>& named = has_tried_work ? writes : all;
   if (named.empty()) return {};
-  return {"No fault can reach " + absl::StrJoin(named, ", ") +
-              ", which the clients send only after run.heal(). If that is the work under test, wait for it "
-              "before you heal the cluster.",
+  return {"These requests come after run.heal(), so they get no faults: " + absl::StrJoin(named, ", ") +
+              ". If they are the work under test, wait for it before you heal the cluster.",
           !has_tried_work};
 }
 

@@ -322,7 +322,9 @@ void RunImpl::note_event(std::string_view who, const std::string& what) {
 // --- healing ---
 
 void RunImpl::heal() {
+  arm();  // Otherwise a client that comes later would get the faults.
   healed_ = true;
+  if (real_clients_) real_clients_->note_heal();
   if (port_->processes() != nullptr) work_end_ns();
   look([this] { count_hits(); });
   if (steps_) steps_->end_outages();

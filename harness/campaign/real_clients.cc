@@ -56,7 +56,9 @@ RealClients::RealClients(RunImpl& run, wt::harness::traffic::Taps& taps)
     : run_(run),
       session_(detail::ClusterImpl::of(run.cluster()).session()),
       history_(taps.so_far()),
-      began_ns_(session_.simulated().kernel().now()) {}
+      began_ns_(session_.simulated().kernel().now()) {
+  if (run.is_healed()) note_heal();
+}
 
 RealClients::~RealClients() {
   stop_flow();
@@ -130,6 +132,10 @@ void RealClients::step() {
 
 // --- the end ---
 
+void RealClients::note_heal() {
+  first_late_request_ = std::min(first_late_request_, history_.requests.size());
+}
+
 void RealClients::note_wait(bool has_succeeded) {
   stall_ = has_succeeded ? Stall() : find_stall();
 }
@@ -184,9 +190,8 @@ void RealClients::end(search::Played& played) {
   stop_flow();
   played.has_real_clients = true;
   played.remarks.trace = digest_of(history_);
-  if (run_.script().counts_passes) {
-    for (const auto& request : history_.requests) played.real_apis.insert(request.api);
-  }
+  for (std::size_t i = 0; run_.script().counts_passes && i < history_.requests.size(); ++i)
+    ++(i < first_late_request_ ? played.early_requests : played.late_requests)[history_.requests[i].api];
   if (run_.failed()) {
     const std::string loss = oracle::describe_known_loss(history_, search::facts_of(run_.script().trial));
     if (!loss.empty()) return run_.explain_failure(loss);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <string>
 
 #include "harness/check/traffic/taps.h"
@@ -34,6 +35,7 @@ class RealClients final : private wt::harness::Stepper {
   // Whether the function has passed that limit, and its run has failed.
   bool is_overdue() const noexcept { return is_overdue_; }
 
+  void note_heal();
   // A stall explains a failure only if it has lasted until the function gave up.
   void note_wait(bool has_succeeded);
   void note_failure();
@@ -60,6 +62,8 @@ class RealClients final : private wt::harness::Stepper {
   std::atomic<bool> is_overdue_ = false;
   wt::TimeNs overdue_ns_ = 0;
   Stall stall_;
+  std::size_t first_late_request_ =
+      SIZE_MAX;  // No fault reaches this request of the history, or a later one.
   bool is_flowing_ = false;
 };
 

@@ -87,11 +87,13 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
   facts.rebalances = trial.has({rebalance});
   facts.evicts = has(faults::evicts);
   facts.refuses = trial.has({refused});
-  const auto gives_default_error = [](const Fault& fault) {
-    return fault.kind == point && fault.action.starts_with("answer") && fault.error.empty();
+  const auto is_retriable_at_point = [](const Fault& fault) {
+    const std::optional<ErrorCode> error = error_from_name(fault.error);
+    return fault.kind == point && fault.action.starts_with("answer") &&
+           (fault.error.empty() || (error && is_retriable(*error)));
   };
   facts.gives_retriable_error =
-      has(faults::gives_retriable_error) || std::ranges::any_of(trial.faults, gives_default_error);
+      has(faults::gives_retriable_error) || std::ranges::any_of(trial.faults, is_retriable_at_point);
   facts.loses_request = has(faults::loses_request);
   facts.loses_response = has(faults::loses_response);
   facts.delays_response = has(faults::delays_response);

@@ -74,9 +74,11 @@ struct Played {
   faults::Passes passes{};
   faults::Passes own_passes{};
   bool has_simulated_clients = false;
-  bool has_real_clients = false;      // They were in the function's own process.
-  std::string known_stall{};          // This defect of theirs explains the failure.
-  std::set<std::string> real_apis{};  // They have sent these, if the run counts its passes.
+  bool has_real_clients = false;  // They were in the function's own process.
+  std::string known_stall{};      // This defect of theirs explains the failure.
+  // Their requests by API before and after Run::heal(), if the run counts its passes.
+  faults::Passes early_requests{};
+  faults::Passes late_requests{};
   // The occurrences at which the outage of a call would strike, by its name, if the run lists its steps.
   std::map<std::string, std::vector<std::uint64_t>> call_occurrences{};
   std::uint64_t effects_hash = 0;  // It covers the times of the processes' effects.

@@ -330,8 +330,8 @@ struct WAVETANK_API Campaign {
   TimePoint date = TimePoint(std::chrono::seconds(1'577'836'800));
   // Whatever a Process changes outside its folder is private to its run. It reaches only its outside_ports.
   bool isolated = true;
-  // Fails as "inconclusive" if the program meets no fault. Throws Error when it has no run of the number
-  // `only`.
+  // Fails as "inconclusive" if the program meets no fault, or does all its work after Run::heal(). Throws
+  // Error when it has no run of the number `only`.
   [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
   // The faults to draw lists from: those of the kinds that run() would try, and those of the program's own
   // that it passes only after another fault. Throws Error when the program fails without faults, or meets

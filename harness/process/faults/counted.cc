@@ -97,17 +97,27 @@ std::vector<Fault> point_faults(const Passes& passes, std::uint64_t count) {
   return faults;
 }
 
-// request_faults() has the errors that precede a request's effect, and the points of a produce have its own.
 std::vector<Fault> point_faults_of_real_clients(const Passes& passes, std::uint64_t count) {
-  std::vector<Fault> faults = point_faults(passes, count);
-  std::erase_if(faults, [](const Fault& fault) {
-    return fault.action.starts_with("answer") &&
-           point_serves(fault.point, FaultProtocol::kafka, FaultRequest::any);
-  });
+  const auto gives_error_at = [](const Fault& fault, FaultRequest request) {
+    return fault.action.starts_with("answer") && point_serves(fault.point, FaultProtocol::kafka, request);
+  };
+  std::vector<Fault> faults;
+  for (Fault& fault : point_faults(passes, count)) {
+    if (gives_error_at(fault, FaultRequest::produce)) {
+      const bool is_appended = fault.action == "answer_after" || fault.point == "kafka.produce.appended";
+      const char* const error = is_appended ? "NOT_ENOUGH_REPLICAS_AFTER_APPEND" : "NOT_ENOUGH_REPLICAS";
+      faults.push_back(rule_fault(fault.point, fault.action, {}, error).at(fault.nth));
+    } else if (!gives_error_at(fault, FaultRequest::any)) {
+      faults.push_back(std::move(fault));
+    }
+  }
+  // request_faults() has the errors that precede a request's effect. A coordinator can also move after it.
   for (const RequestRow& request : kRequests) {
-    if (!request.changes_state() || request.retriable_error != "NOT_COORDINATOR") continue;
-    const Fault fault = rule_fault("kafka.request.answered", "answer_after", {std::string(request.name)},
-                                   std::string(request.retriable_error));
+    const bool has_effect = request.role != Role::heartbeat && request.name != "OffsetFetch";
+    if (!has_effect || (request.retriable_error != "NOT_COORDINATOR" && request.name != "InitProducerId"))
+      continue;
+    const Fault fault =
+        rule_fault("kafka.request.answered", "answer_after", {std::string(request.name)}, "NOT_COORDINATOR");
     for (const std::uint64_t nth : spread(passes_of(passes, request.name), count))
       faults.push_back(fault.at(nth));
   }

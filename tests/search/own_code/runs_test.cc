@@ -203,31 +203,56 @@ TEST_CASE("The same stall is a note if a fault of the cluster causes it", "[runs
 }
 
 TEST_CASE("Real clients get only errors that fit their request", "[runs]") {
-  const std::vector<sim::Fault> faults = sim::Campaign().faults(reads_an_order);
+  const auto program = [](sim::Run& run) {
+    run.expect(reads_an_order(run), "reads");
+    produce_and_flush(*producer_for(run.cluster()), "orders", "jam");
+  };
+  const std::vector<sim::Fault> faults = sim::Campaign().faults(program);
   for (const sim::Fault& fault : faults) {
     CAPTURE(fault.name());
-    if (fault.point.starts_with("kafka.request.") && fault.action.starts_with("answer"))
-      CHECK(fault.api != "");
+    if (!fault.action.starts_with("answer")) continue;
+    if (fault.point.starts_with("kafka.request.")) CHECK(!fault.api.empty());
+    if (fault.point.starts_with("kafka.produce.")) CHECK(fault.error.starts_with("NOT_ENOUGH_REPLICAS"));
   }
-  const sim::Fault late{"kafka.request.answered", "answer_after", 1, "OffsetCommit", "NOT_COORDINATOR"};
-  CHECK(std::ranges::count(faults, late) == 1);
-  CHECK(sim::Campaign().run_with(reads_an_order, {late}).ok());
+  for (const sim::Fault& late :
+       {sim::Fault{"kafka.request.answered", "answer_after", 1, "JoinGroup", "NOT_COORDINATOR"},
+        sim::Fault{"kafka.produce.appended", "answer_after", 1, "", "NOT_ENOUGH_REPLICAS_AFTER_APPEND"}}) {
+    CHECK(std::ranges::count(faults, late) == 1);
+    CHECK(sim::Campaign().run_with(program, {late}).ok());
+  }
 }
 
 TEST_CASE("Work that follows heal() is named, and a campaign with no other is inconclusive", "[runs]") {
-  const bool reads_first = GENERATE(false, true);
-  const auto program = [reads_first](sim::Run& run) {
-    const auto producer = producer_for(run.cluster());
-    run.cluster().advance(1s);
-    reads_first ? (void)reads_an_order(run) : (void)run.cluster().create_topic("orders");
+  const std::string before = GENERATE("nothing", "connects", "initialises", "writes");
+  CAPTURE(before);
+  const auto program = [&before](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    if (before != "nothing") {
+      const auto first =
+          producer_for(run.cluster(), {{"enable.idempotence", before == "connects" ? "0" : "1"}});
+      if (before == "writes") produce_and_flush(*first, "orders", "tea");
+      run.cluster().advance(2s);
+    }
     run.heal();
-    produce_and_flush(*producer, "orders", "jam");
+    produce_and_flush(*producer_for(run.cluster()), "orders", "jam");
   };
   const sim::Campaign campaign{.only = 1};
   const sim::Result result = campaign.run(program);
-  CHECK_THAT(result.report(), Contains("No fault can reach Produce, which"));
-  CHECK(result.ok() == reads_first);
-  if (!reads_first) CHECK_THROWS_WITH(campaign.faults(program), Contains("only after run.heal()"));
+  CHECK_THAT(result.report(), Contains("they get no faults: 1 Produce."));
+  CHECK(result.ok() == (before == "initialises" || before == "writes"));
+  if (!result.ok()) CHECK_THROWS_WITH(campaign.faults(program), Contains("after run.heal()"));
+}
+
+TEST_CASE("A client that first connects after heal() gets no fault", "[runs]") {
+  const bool is_real = GENERATE(false, true);
+  const auto program = [is_real](sim::Run& run) {
+    run.heal();
+    is_real ? send_tea(run) : (void)sim::Producer(run).send("orders", "tea");
+    run.expect(run.records("orders").size() == 1, "stored");
+  };
+  const sim::Result result = sim::Campaign().run_with(program, {{"refuse Produce #1"}});
+  CHECK(result.failures.at(0).check == "inconclusive");
+  CHECK(result.unreached.size() == 1);
 }
 
 TEST_CASE("A record that librdkafka loses after an abort fails the run by itself", "[runs]") {
