@@ -5,11 +5,12 @@ import tempfile
 import xml.etree.ElementTree as tree
 
 SUITE = "kafka-python"
-# What the suite sets on the one broker that it starts itself, apart from advertised.listeners; its tests name the
-# broker 0. What starts brokers of its own, with TLS, is left out.
+# What the suite sets on the one broker that it starts itself; its tests name the broker 0. What starts brokers of its
+# own, with TLS, is left out.
 FLAGS = ["--brokers", "1", "--first-broker-id", "0"]
 SETTINGS = ["num.partitions=4", "group.min.session.timeout.ms=1000", "group.initial.rebalance.delay.ms=0",
             "offsets.topic.num.partitions=2", "allow.everyone.if.no.acl.found=true",
+            "advertised.listeners=PLAINTEXT://127.0.0.1:19592",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"]
 TEST_S = 120  # one waits for a time-out of 60 s
 

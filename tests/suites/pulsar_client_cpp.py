@@ -4,6 +4,7 @@ Their addresses are fixed: a broker at 6650 and 8080, with TLS at 6651 and 8443,
 is another host's. Only tests that a real broker passes are run, and none that need no broker."""
 import base64
 import concurrent.futures
+import itertools
 import os
 import re
 import ssl
@@ -22,7 +23,8 @@ FLAGS = [*COMMON, "--pulsar-port", "6650", "--admin-port", "8080", "--security-p
          "--sasl-user", ADMINISTRATOR, "--token-key", SECRET, "--anonymous-role", STRANGER]
 # Of the role token-principal, signed with the secret: what the tests log in with.
 TOKEN = "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJ0b2tlbi1wcmluY2lwYWwifQ.LMgp101A83Kkg9KjDNr74aI4o8iCsRRqXDHcTi3g8v8"
-SETTINGS = ["maxMessageSize=1024000"]
+# The suite's own broker has these, and so had the real one.
+SETTINGS = ["maxMessageSize=1024000", "isSchemaValidationEnforced=true", "subscriptionKeySharedUseConsistentHashing=false"]
 REAL = "real-pulsar-4.2"
 AT_ONCE = 2
 ADMINS = ["http://localhost:8080", "https://localhost:8443", "https://localhost:8444"]
@@ -63,6 +65,12 @@ def run_one(program, name, timeout_s, log):
     return "ok" if passed else "failed", time.monotonic() - begin
 
 
+def run_variant(program, name, timeout_s, log):
+    if re.search(r"/[1-9]\d*$", name):
+        time.sleep(1)
+    return run_one(program, name, timeout_s, log)
+
+
 def run(checkout, pattern, timeout_s, log):
     program = os.path.join(os.path.abspath(checkout), "build", "tests", "pulsar-tests")
     with open(os.path.join(checkout, ".test-token.txt"), "w", encoding="ascii") as out:
@@ -75,5 +83,8 @@ def run(checkout, pattern, timeout_s, log):
         ask("POST", f"{admin}/admin/v2/namespaces/private/auth/permissions/token-principal", b'["produce","consume"]')
     names = [name for name, (state, _) in results.load(SUITE, REAL).items()
              if state == "ok" and re.search(pattern, name)]
+    # The variants of a test name their topic after the second in which they start, so they run a second apart.
+    groups = [list(group) for _, group in itertools.groupby(names, lambda name: re.sub(r"/\d+$", "", name))]
     with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-        return dict(zip(names, pool.map(lambda name: run_one(program, name, timeout_s, log), names)))
+        found = pool.map(lambda group: [(name, run_variant(program, name, timeout_s, log)) for name in group], groups)
+        return dict(itertools.chain.from_iterable(found))

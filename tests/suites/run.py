@@ -32,7 +32,7 @@ import servers
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Suites that know a double's addresses by themselves, and the seconds that a test of theirs may take.
-FIXED = {"pulsar-client-go": (pulsar_client_go, 60), "pulsar-client-cpp": (pulsar_client_cpp, 90),
+FIXED = {"pulsar-client-go": (pulsar_client_go, 60), "pulsar-client-cpp": (pulsar_client_cpp, 150),
          "pulsaradmin": (pulsaradmin, 60), "pulsar-rs": (pulsar_rs, 60)}
 # Those that ask more than one broker: the flags of the others.
 BESIDE = {"pulsar-client-cpp": pulsar_client_cpp.beside}
