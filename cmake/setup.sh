@@ -311,7 +311,7 @@ setup_group() {
     extended) groups="" wanted="$packages_extended" ;;
     chroot) groups="" wanted="debootstrap debian-archive-keyring" ;;
     bench) wanted+=" valgrind" ;;
-    profile) wanted+=" libclang-rt-22-dev llvm-22" ;;
+    profile) wanted+=" libclang-rt-22-dev llvm-22 valgrind" ;;
     docs) groups="" wanted="python3 python3-venv doxygen" ;;
     clang) wanted+=" $packages_clang" ;;
     merge | all) wanted+=" $packages_clang $(toolchain_packages "$group")" ;;

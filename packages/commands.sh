@@ -49,7 +49,15 @@ train_profile() {
   fi
   # The warning is about functions that differ between the two builds, and so have no counts.
   local flags="-fprofile-use=$counts/merged.profdata -Wno-backend-plugin $both -flto=thin -fuse-ld=lld"
-  configure profiled "-DCMAKE_CXX_FLAGS=$flags -Wl,--thinlto-cache-dir=$counts/linked"
+  local order="$counts/start.order"
+  touch "$order"
+  flags+=" -Wl,--thinlto-cache-dir=$counts/linked,--symbol-ordering-file=$order,--no-warn-symbol-ordering"
+  configure profiled "-DCMAKE_CXX_FLAGS=$flags"
+  [ ! -s "$order" ] || return 0
+  # Only the linked program has the final names of its functions. The second link takes its code from the cache.
+  compile "$folder" wavetank_portable raw_loader
+  python3 -B packages/making/start_order.py "$folder/bin" "$order" || die "the trace of a start failed; see above"
+  rm "$folder/bin/wavetank_portable"
 }
 
 # can_make KIND FOLDER: installs the tools for that package, or else says why this machine cannot make it.
