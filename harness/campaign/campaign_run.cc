@@ -322,9 +322,14 @@ void RunImpl::note_event(std::string_view who, const std::string& what) {
 // --- healing ---
 
 void RunImpl::heal() {
-  arm();  // Otherwise a client that comes later would get the faults.
+  // Before the first client or address this only waits for the cluster, and the faults begin later. But a
+  // real client may be about to connect.
+  admit_threads();
+  if (real_clients_) {
+    arm();
+    real_clients_->note_heal();
+  }
   healed_ = true;
-  if (real_clients_) real_clients_->note_heal();
   if (port_->processes() != nullptr) work_end_ns();
   look([this] { count_hits(); });
   if (steps_) steps_->end_outages();

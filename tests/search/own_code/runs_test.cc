@@ -227,6 +227,7 @@ TEST_CASE("Work that follows heal() is named, and a campaign with no other is in
   CAPTURE(before);
   const auto program = [&before](sim::Run& run) {
     run.cluster().create_topic("orders");
+    const Settings settings = run.cluster().client_config();
     if (before != "nothing") {
       const auto first =
           producer_for(run.cluster(), {{"enable.idempotence", before == "connects" ? "0" : "1"}});
@@ -234,7 +235,7 @@ TEST_CASE("Work that follows heal() is named, and a campaign with no other is in
       run.cluster().advance(2s);
     }
     run.heal();
-    produce_and_flush(*producer_for(run.cluster()), "orders", "jam");
+    produce_and_flush(*create_client<RdKafka::Producer>(settings), "orders", "jam");
   };
   const sim::Campaign campaign{.only = 1};
   const sim::Result result = campaign.run(program);
@@ -243,16 +244,16 @@ TEST_CASE("Work that follows heal() is named, and a campaign with no other is in
   if (!result.ok()) CHECK_THROWS_WITH(campaign.faults(program), Contains("after run.heal()"));
 }
 
-TEST_CASE("A client that first connects after heal() gets no fault", "[runs]") {
-  const bool is_real = GENERATE(false, true);
-  const auto program = [is_real](sim::Run& run) {
+TEST_CASE("heal() ends the faults of a client that has its address but has not connected", "[runs]") {
+  const bool has_address = GENERATE(false, true);
+  const auto program = [has_address](sim::Run& run) {
+    if (has_address) (void)run.cluster().client_config();
     run.heal();
-    is_real ? send_tea(run) : (void)sim::Producer(run).send("orders", "tea");
+    send_tea(run);
     run.expect(run.records("orders").size() == 1, "stored");
   };
   const sim::Result result = sim::Campaign().run_with(program, {{"refuse Produce #1"}});
-  CHECK(result.failures.at(0).check == "inconclusive");
-  CHECK(result.unreached.size() == 1);
+  CHECK(result.failures.at(0).check == (has_address ? "inconclusive" : "stored"));
 }
 
 TEST_CASE("A record that librdkafka loses after an abort fails the run by itself", "[runs]") {
