@@ -329,8 +329,8 @@ void RunImpl::heal() {
     arm();
     real_clients_->note_heal();
   }
-  healed_ = true;
-  if (port_->processes() != nullptr) work_end_ns();
+  healed_ = armed_;
+  if (healed_ && port_->processes() != nullptr) work_end_ns();
   look([this] { count_hits(); });
   if (steps_) steps_->end_outages();
   cluster_.execute(wt::harness::kHealBeginsNote);

@@ -118,7 +118,6 @@ class RunImpl final : private search::OutageHost, private detail::RunHooks {
   void note_event(std::string_view who, const std::string& what);
   void heal();
   bool is_healed() const noexcept { return healed_; }
-  bool has_ended_faults() const noexcept { return has_counted_hits_; }
   // Only the first failure of a run counts.
   void note_failure(const std::string& check, const std::string& what);
   void explain_failure(const std::string& sentences) { what_ += (what_.empty() ? "" : "\n  ") + sentences; }

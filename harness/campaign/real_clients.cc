@@ -57,7 +57,7 @@ RealClients::RealClients(RunImpl& run, wt::harness::traffic::Taps& taps)
       session_(detail::ClusterImpl::of(run.cluster()).session()),
       history_(taps.so_far()),
       began_ns_(session_.simulated().kernel().now()) {
-  if (run.has_ended_faults()) note_heal();
+  if (run.is_healed()) note_heal();
 }
 
 RealClients::~RealClients() {

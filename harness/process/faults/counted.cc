@@ -107,7 +107,8 @@ std::vector<Fault> point_faults_of_real_clients(const Passes& passes, std::uint6
       const bool is_appended = fault.action == "answer_after" || fault.point == "kafka.produce.appended";
       const char* const error = is_appended ? "NOT_ENOUGH_REPLICAS_AFTER_APPEND" : "NOT_ENOUGH_REPLICAS";
       faults.push_back(rule_fault(fault.point, fault.action, {}, error).at(fault.nth));
-    } else if (!gives_error_at(fault, FaultRequest::any)) {
+    } else if (!gives_error_at(fault, FaultRequest::any) &&
+               !gives_error_at(fault, FaultRequest::authenticate)) {
       faults.push_back(std::move(fault));
     }
   }

@@ -34,7 +34,8 @@ std::vector<std::uint64_t> spread(std::uint64_t last, std::uint64_t count);
 std::vector<Fault> point_faults(const Passes& passes, std::uint64_t count);
 std::vector<Fault> request_faults(const Passes& passes, std::uint64_t count);
 // Returns the faults of points for real clients. No error fits every Kafka API, and these clients need not
-// survive one that no broker gives, so each error at a request's point is for one API.
+// survive one that no broker gives, so each error at a request's point is for one API. A login has no
+// retriable error.
 std::vector<Fault> point_faults_of_real_clients(const Passes& passes, std::uint64_t count);
 // Returns what real clients get besides, each at `count` of its passes: late markers, and the outages that
 // outlast their timeouts.

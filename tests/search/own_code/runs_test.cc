@@ -318,7 +318,11 @@ TEST_CASE("Real clients reach a secured cluster and one with a replicated log", 
   const sim::Result result = campaign.run_with(program, {{"lose response to Produce #1"}});
   INFO(result.report());
   CHECK(result.ok());
-  CHECK(std::ssize(campaign.faults(send_tea)) > 50);
+  const std::vector<sim::Fault> faults = campaign.faults(send_tea);
+  CHECK(std::ssize(faults) > 50);
+  CHECK(std::ranges::count(faults, sim::Fault{"kafka.sasl.authenticated", "answer"}) == 0);
+  CHECK(std::ranges::count(faults, sim::Fault{"kafka.sasl.authenticated", "close"}) ==
+        std::ssize(campaign.cluster.sasl_users));
 }
 
 TEST_CASE("A process is refused below the scheduler, with the way out", "[runs]") {

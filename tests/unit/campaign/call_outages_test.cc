@@ -148,6 +148,16 @@ TEST_CASE("The timeline of a failure has the outage, and what each call has retu
   CHECK_THAT(failure.timeline, !Catch::Contains("ends early"));
 }
 
+TEST_CASE("A heal() before the first client only waits for the cluster, and ends no outage") {
+  const sim::Result result = small_campaign().run([](sim::Run& run) {
+    run.heal();
+    books_again(run);
+  });
+  REQUIRE_FALSE(result.ok());
+  CHECK(result.failures.front().check == "booked.twice");
+  CHECK(result.failures.front().injected == std::vector{lost_commit()});
+}
+
 TEST_CASE("A pass counts the outcomes of each call and the runs that have reached each expectation") {
   const auto program = [](sim::Run& run) {
     sim::Producer shop(run);

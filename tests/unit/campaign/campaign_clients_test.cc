@@ -153,9 +153,9 @@ TEST_CASE("Pulsar's clients of a campaign fence, abort and acknowledge") {
 TEST_CASE("A poll that fails does not pass for an empty topic") {
   const bool looks = GENERATE(false, true);
   const sim::Result result = run_clients([looks](sim::Run& run) {
+    sim::Consumer billing(run, "billing", {"orders"});
     run.heal();
     reject_fetches(run, "orders");
-    sim::Consumer billing(run, "billing", {"orders"});
     CHECK_FALSE(billing.try_poll().has_value());
     run.expect(billing.poll().empty(), "order.unexpected");
     if (looks) CHECK(billing.error() == "TOPIC_AUTHORIZATION_FAILED");
