@@ -87,8 +87,9 @@ bool has_error(const json::value& part) {
 
 bool expects_failure(const Step& step) {
   if (!step.expect) return false;
+  boost::system::error_code no_response;
   return step.expect->contains("error") ||
-         (step.expect->contains("response") && has_error(json::parse(text_at(*step.expect, "response"))));
+         has_error(json::parse(text_at(*step.expect, "response"), no_response));
 }
 
 bool can_assert(const Step& step, const Trouble& trouble) {
