@@ -181,7 +181,8 @@ Status ServedData::fill(const ExecuteCommand& execute, const PostToCore& post,
   status = write(execute, false);
   // After a full disk, the second dump goes by another folder.
   if (!status.ok()) status = write(execute, false);
-  if (status.ok()) periodic_ = std::make_unique<PeriodicSave>(*journal_, post);
+  if (!status.ok()) return make_status(StatusCode::kDataLoss, std::string(message_of(status)));
+  periodic_ = std::make_unique<PeriodicSave>(*journal_, post);
   return status;
 }
 
