@@ -47,7 +47,9 @@ def main():
     assert refusal == KafkaError._FENCED
     values.append(b"from Pulsar")
     publisher.send(values[-1])
-    assert [subscription.receive(60_000).data() for _ in values] == values
+    # As on KoP, Pulsar's readers get the aborted record. If it arrived before the crash, it comes again.
+    seen = list(iter(lambda: subscription.receive(60_000).data(), values[-1]))
+    assert seen in ([b"aborted", *values[:-1]], [b"aborted", b"aborted", *values[:-1]])
 
     tell_broker(leader, "restart")
     consumer = Consumer({**KAFKA, "group.id": "billing"})
