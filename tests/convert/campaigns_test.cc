@@ -61,7 +61,7 @@ struct Recorded {
   std::string invoices;  // A step that expects them.
 };
 
-// Only a failed run keeps its recording.
+// Only a failed run keeps its recording. One that meets a known stall of its client has no path.
 Recorded record(sim::Campaign campaign, const Program& program, const std::vector<sim::Fault>& faults) {
   campaign.explain = true;
   Recorded recorded;
@@ -80,7 +80,12 @@ Recorded record(sim::Campaign campaign, const Program& program, const std::vecto
       throw;
     }
   };
-  recorded.path = campaign.run_with(failing, faults).failures.at(0).recording;
+  const sim::Result result = campaign.run_with(failing, faults);
+  if (result.ok()) {
+    REQUIRE_THAT(result.report(), Catch::Contains("known defect"));
+  } else {
+    recorded.path = result.failures.front().recording;
+  }
   return recorded;
 }
 
@@ -161,11 +166,15 @@ void convert_random_campaigns(std::uint64_t count, std::size_t most_partial) {
                          [](const Program& one) { return billing_check::small_campaign().faults(one); });
   std::uint64_t reproduced = 0;
   std::vector<std::string> partial;
-  for (std::uint64_t seed = 1; seed <= count; ++seed) {
+  for (std::uint64_t seed = 1, stalls = 0; seed <= count + stalls; ++seed) {
     const std::size_t which = seed % programs.size();
     sim::Campaign campaign = billing_check::small_campaign();
     campaign.cluster.seed = seed;
     const Recorded recorded = record(campaign, programs[which], sim::draw_faults(faults[which], seed, 4));
+    if (recorded.path.empty()) {
+      REQUIRE(++stalls * 10 <= count);
+      continue;
+    }
     const Converted converted = convert(recorded.path, "", recorded.invoices);
     if (!converted.missing.empty())
       partial.push_back("seed " + std::to_string(seed) + ", " + converted.missing.front());
