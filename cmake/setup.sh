@@ -13,7 +13,8 @@ packages_wasm="dpkg-dev unicode-data python3-six"
 packages_ports="g++-mingw-w64-x86-64-posix wine wine64 libc++-22-dev libc++abi-22-dev llvm-22 python3-pip unzip"
 packages_clang="libclang-rt-22-dev llvm-22 clang-tidy-14 clang-tidy-22 clang-format-14
   shellcheck libmd-dev gdb g++-mingw-w64-x86-64-posix libc6-dev-arm64-cross"
-packages_extended="mariadb-server-core mariadb-client-core qemu-system-x86 busybox-static cpio"  # The core packages start no service.
+# The core packages start no service.
+packages_extended="mariadb-server-core mariadb-client-core qemu-system-x86 busybox-static cpio libpython3.11-testsuite"
 
 # --- what is there ----------------------------------------------------------------------------
 

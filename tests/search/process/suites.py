@@ -32,14 +32,21 @@ class Python:
              "epoll poll select selectors threading queue signal sqlite3 socket os time fcntl posix".split()]
 
     def __init__(self, part, folder):
-        self.start = [sys.executable, "-B", f"{HERE}/python/suite.py", part]
+        self.start = [self.program_with(part), "-B", f"{HERE}/python/suite.py", part]
         self.file = f"{folder}/names"
         listing = subprocess.check_output([*self.start, "list"], cwd=folder, text=True)
         self.names = [name for name in listing.split() if not PYTHON_LEFT_OUT.search(name)]
 
+    # Most builds of Python leave out its tests. Debian has a package with all but those of sqlite3.
     @staticmethod
-    def is_installed():
-        return subprocess.call([sys.executable, "-B", "-c", "import test.test_epoll"]) == 0
+    def program_with(part):
+        probe = f"import importlib.util, sys; sys.exit(importlib.util.find_spec('test.{part}') is None)"
+        return next((program for program in (sys.executable, "/usr/bin/python3") if shutil.which(program)
+                     and subprocess.call([program, "-Bc", probe], stderr=subprocess.DEVNULL) == 0), None)
+
+    @staticmethod
+    def is_installed(part="test_epoll"):
+        return Python.program_with(part) is not None
 
     def command(self, names):
         with open(self.file, "w") as file:
@@ -63,7 +70,7 @@ class Go:
         self.names = [name for name in names if f"func {name}(" in text and not GO_LEFT_OUT.search(name)]
 
     @staticmethod
-    def is_installed():
+    def is_installed(_part=""):
         return shutil.which("go") is not None
 
     # Some tests would compile programs if they found Go's tools. Each big subtest of splice moves a gibibyte.
@@ -101,6 +108,9 @@ def listed_patterns():
 
 def compare(kind, part, inside):
     """Prints the differences of one module or package, and returns how many of them are silent."""
+    if not kind.is_installed(part):
+        print(f"{part}: not run, because no installed Python has these tests", flush=True)
+        return 0
     with tempfile.TemporaryDirectory() as folder:
         suite = kind(part, folder)
         real, _ = run_suite(suite, [], folder)
