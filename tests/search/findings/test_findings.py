@@ -148,6 +148,9 @@ class Debuggers(Search):
         self.assertRegex(report, r"rd_kafka_flush.*\n.*announce_order.*\n.*main")
 
     def test_py_spy_shows_the_call(self):
+        has_loader = platform.machine() == "aarch64" or os.environ.get("WT_TRAP") == "seccomp"
+        if has_loader and "libpython" not in Path("/proc/self/maps").read_text():
+            self.skipTest("py-spy looks for this Python in /proc/PID/exe, which is the loader of the seccomp trap")
         import clients
         try:
             interpreter = clients.Python(str(HERE), "py-spy==0.4.4").prepare("findings")[0]
