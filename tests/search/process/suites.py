@@ -32,7 +32,7 @@ class Python:
              "epoll poll select selectors threading queue signal sqlite3 socket os time fcntl posix".split()]
 
     def __init__(self, part, folder):
-        self.start = [self.program_with(part), "-B", f"{HERE}/python/suite.py", part]
+        self.start = [self.program_with(part) or sys.executable, "-B", f"{HERE}/python/suite.py", part]
         self.file = f"{folder}/names"
         listing = subprocess.check_output([*self.start, "list"], cwd=folder, text=True)
         self.names = [name for name in listing.split() if not PYTHON_LEFT_OUT.search(name)]
@@ -45,8 +45,8 @@ class Python:
                      and subprocess.call([program, "-Bc", probe], stderr=subprocess.DEVNULL) == 0), None)
 
     @staticmethod
-    def is_installed(part="test_epoll"):
-        return Python.program_with(part) is not None
+    def is_installed():
+        return Python.program_with("test_epoll") is not None
 
     def command(self, names):
         with open(self.file, "w") as file:
@@ -70,7 +70,7 @@ class Go:
         self.names = [name for name in names if f"func {name}(" in text and not GO_LEFT_OUT.search(name)]
 
     @staticmethod
-    def is_installed(_part=""):
+    def is_installed():
         return shutil.which("go") is not None
 
     # Some tests would compile programs if they found Go's tools. Each big subtest of splice moves a gibibyte.
@@ -108,7 +108,7 @@ def listed_patterns():
 
 def compare(kind, part, inside):
     """Prints the differences of one module or package, and returns how many of them are silent."""
-    if not kind.is_installed(part):
+    if part == "test_sqlite3" and Python.program_with(part) is None:
         print(f"{part}: not run, because no installed Python has these tests", flush=True)
         return 0
     with tempfile.TemporaryDirectory() as folder:
