@@ -54,7 +54,8 @@ class WAVETANK_API Run {
   // A number from 0 to bound - 1, drawn from the seed.
   std::uint64_t below(std::uint64_t bound);
   // Ends the faults of the cluster, the clients and the processes: brokers come back, links are whole, and
-  // every partition has its leader. fault() can still return true afterwards.
+  // every partition has its leader. fault() can still return true afterwards. Before the first client or
+  // process, it only waits for the cluster, and the run's faults stay.
   void heal();
   using Record = TopicRecord;
   // Returns all committed records of a topic, by partition. Throws Error if they cannot all be read.
@@ -151,8 +152,8 @@ class WAVETANK_API Producer : public SimulatedClient {
 // The three consumers read from the start, and by default only committed records. poll() returns all that can
 // be read now. If it fails, it throws Error{unavailable}, or in a campaign returns nothing. So that this
 // cannot pass for an empty topic, a run fails as "poll.unchecked" if a consumer's last poll() failed after
-// Run::heal() and nobody has called error(). try_poll() tells a failure. A poll gives up after 30 s, or after
-// twice the longest timeout that the consumer's options have raised.
+// Run::heal() ended the faults, and nobody has called error(). try_poll() tells a failure. A poll gives up
+// after 30 s, or after twice the longest timeout that the consumer's options have raised.
 
 enum class IsolationLevel { read_committed, read_uncommitted };
 

@@ -16,11 +16,6 @@ json::array to_array(const std::vector<std::string>& texts) {
   return array;
 }
 
-json::value parse_or_null(const std::string& text) {
-  boost::system::error_code error;
-  return json::parse(text, error);
-}
-
 std::string read_file(const std::string& path) {
   const std::ifstream file(to_path(path), std::ios::binary);
   std::ostringstream text;

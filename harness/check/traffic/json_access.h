@@ -14,14 +14,13 @@ using json_access::flag_at;
 using json_access::items;
 using json_access::member;
 using json_access::number_at;
+using json_access::parse_or_null;
 using json_access::text_at;
 using json_access::text_of;
 using json_access::texts_at;
 
 // Bytes that are not UTF-8 are replaced.
 json::array to_array(const std::vector<std::string>& texts);
-// Returns null for text that is not JSON.
-json::value parse_or_null(const std::string& text);
 
 // A file that cannot be read counts as empty.
 std::string read_file(const std::string& path);

@@ -4,6 +4,11 @@
 
 namespace wt::harness::json_access {
 
+boost::json::value parse_or_null(const std::string& text) {
+  boost::system::error_code error;
+  return boost::json::parse(text, error);
+}
+
 const boost::json::value& member(Members from, std::string_view name) {
   static const boost::json::value kNull;
   const boost::json::value* const found = from.find(name);

@@ -27,6 +27,9 @@ class Members {
   const boost::json::object* object_;
 };
 
+// Returns null for text that is not JSON.
+boost::json::value parse_or_null(const std::string& text);
+
 // Returns null for an absent member.
 const boost::json::value& member(Members from, std::string_view name);
 const boost::json::array& items(const boost::json::value& array);

@@ -87,9 +87,8 @@ bool has_error(const json::value& part) {
 
 bool expects_failure(const Step& step) {
   if (!step.expect) return false;
-  boost::system::error_code no_response;
   return step.expect->contains("error") ||
-         has_error(json::parse(text_at(*step.expect, "response"), no_response));
+         has_error(json_access::parse_or_null(text_at(*step.expect, "response")));
 }
 
 bool can_assert(const Step& step, const Trouble& trouble) {
