@@ -3,7 +3,7 @@ find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 function(add_compat name)
   add_test(NAME compat.${name} COMMAND ${Python3_EXECUTABLE} -B ${ARGN})
-  set_tests_properties(compat.${name} PROPERTIES LABELS "compat;merge" TIMEOUT 300 SKIP_RETURN_CODE 77
+  set_tests_properties(compat.${name} PROPERTIES LABELS "compat;merge" TIMEOUT 900 SKIP_RETURN_CODE 77
                        ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR}")
 endfunction()
 

@@ -12,7 +12,7 @@ from typing import Any
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 PROGRAM = str(pathlib.Path(os.environ.get("WT_BUILD_DIR", ROOT / "build" / "dev")) / "bin" / "wavetank")
-TIMEOUT_S = 120
+TIMEOUT_S = 600  # Sanitizers need minutes for the shipped scenarios.
 
 
 def wavetank(*arguments: object) -> "subprocess.CompletedProcess[str]":

@@ -13,6 +13,9 @@ add_executable(own_code_asserting asserting_test.cc)
 target_include_directories(own_code_asserting PRIVATE ${wavetank_SOURCE_DIR})
 target_link_libraries(own_code_asserting PRIVATE wavetank::scheduler PkgConfig::rdkafka_cpp wt_catch)
 
+add_executable(own_code_shop_campaign shop_campaign.cc)
+target_link_libraries(own_code_shop_campaign PRIVATE wavetank::wavetank)
+
 function(add_cases name labels cases tag)
   wt_catch_test(own_code.${name} ${labels} 1800 own_code_tests ${tag})
   set_tests_properties(own_code.${name} PROPERTIES ENVIRONMENT
@@ -28,5 +31,5 @@ function(add_programs name labels)
                        ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR}")
 endfunction()
 add_programs(endings "merge;needs:own_code_asserting" Endings)
-add_programs(tools searches Tools Repeats)
+add_programs(tools "searches;needs:own_code_shop_campaign" Tools Repeats)
 add_programs(bridge "searches;registry" Bridge)

@@ -17,19 +17,6 @@ LIBRARY = [f"-I{ROOT}/include", f"-L{BUILD}/harness", f"-Wl,-rpath,{BUILD}/harne
 SERVE = [PROGRAM, "serve", "--topic", "orders", "--"]
 REFUSAL = "refuse Produce #1"
 MARKED_LINE = (HERE / "shop.cc").read_text().split("The tests look")[0].count("\n") + 1
-CAMPAIGN = """
-#include <wavetank/process.h>
-namespace sim = wavetank::sim;
-int main() {
-  for (const char* fault : {"refuse Produce #1", "refuse Produce #1", "disconnect before Produce #1"}) {
-    const auto program = [](sim::Run& run) {
-      const sim::Process shop(run, "shop", {"sh", "-c", SHOP " stays; true"});
-      sim::Process::settle(run);
-    };
-    if (!sim::Campaign().run_with(program, {{fault}}).ok()) return 1;
-  }
-}
-"""
 
 
 class Endings(Inside):
@@ -73,11 +60,6 @@ class Tools(Inside):
     def search(self, *options):
         return self.inside([*SERVE, "./shop"], "--faults", *options, code=11)  # A refusal gives only a note.
 
-    def run_campaign(self):
-        self.write({"campaign.cc": CAMPAIGN})
-        self.outside("c++", "-std=c++23", f'-DSHOP="{self.folder}/shop"', "campaign.cc", *LIBRARY, "-o", "campaign")
-        self.outside("./campaign")
-
     def failures_by_gcov(self):
         files = json.loads(self.outside("gcov", "--stdout", "--json-format", "shop.o").stdout)["files"]
         (self.folder / "shop.gcda").unlink()
@@ -92,7 +74,7 @@ class Tools(Inside):
         return int(re.search(r"\| *(\d+)\|.*The tests look", shown)[1])
 
     def check_counts(self, failures):
-        self.run_campaign()
+        self.outside(BUILD / "bin/own_code_shop_campaign", self.folder / "shop")
         self.assertEqual(failures(), 2 + 2)  # A run with a new command is played twice.
         for _ in range(2):
             self.search("--only", REFUSAL)
