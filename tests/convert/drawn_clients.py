@@ -1,7 +1,8 @@
 """Drawn Kafka and Pulsar clients with several requests in flight, among pauses, crashes and cut links.
 
 Each client is a generator that yields whenever it waits. The clock is frozen, and the cluster has handled one
-client's bytes before the next client acts, so a seed decides the whole run.
+client's bytes before the next client acts, so a seed decides what the clients send. How many of a client's requests
+the cluster reads at once still depends on the machine's speed.
 """
 import collections
 import contextlib
@@ -351,9 +352,11 @@ class Run:
         return json.load(self.control.getresponse())
 
     def settle(self):
-        """The cluster reads and writes its sockets between two calls."""
-        for _ in range(2):
+        """The cluster reads and writes its sockets between two calls, but a slow one reads in portions."""
+        steps = []
+        while len(steps) < 2 or steps[-1] != steps[-2]:
             self.leaders = [one["leader"] for one in self.call("topics/orders")["partitions"]]
+            steps.append(self.call("status")["step"])
 
     def outage(self):
         """Returns the commands that begin it and those that end it."""

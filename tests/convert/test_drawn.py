@@ -12,8 +12,9 @@ from test_convert import PROGRAMS, Conversions
 
 # WT_SEEDS=7:8 repeats one seed.
 SEEDS = range(*map(int, os.environ.get("WT_SEEDS", "0:100").split(":")))
+# On a frozen clock the last two delays would end by the wall clock, so the machine's speed would change a run.
 SMALL = ["offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
-         "group.initial.rebalance.delay.ms=0"]
+         "group.initial.rebalance.delay.ms=0", "activeConsumerFailoverDelayTimeMillis=0"]
 FIELDS = ("kind", "topic", "partition", "group", "transaction", "epoch", "error")
 
 
