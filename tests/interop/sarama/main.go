@@ -174,6 +174,10 @@ func groupConfig(flags golines.Flags) *sarama.Config {
 	config.Consumer.Group.Heartbeat.Interval = 500 * time.Millisecond
 	config.Consumer.Group.InstanceId = flags["instance-id"]
 	config.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{sarama.NewBalanceStrategyRange()}
+	if flags["transactional-id"] != "" {
+		// Only then does Sarama ask for stable offsets, and so wait for the markers of its last commit.
+		config.Consumer.IsolationLevel = sarama.ReadCommitted
+	}
 	if flags["protocol"] == "cooperative" {
 		config.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{
 			sarama.NewBalanceStrategyCooperativeSticky()}
