@@ -76,6 +76,8 @@ class GroupMember:
             options["partition_assignment_strategy"] = [CooperativeStickyAssignor]
         if arguments.optional("instance_id"):
             options["group_instance_id"] = arguments.instance_id
+        if arguments.optional("transactional_id"):
+            options["isolation_level"] = "read_committed"  # Only then does the consumer ask for stable offsets.
         self.consumer = KafkaConsumer(
             bootstrap_servers=arguments.bootstrap.split(","), client_id=arguments.client_id,
             group_id=arguments.group, enable_auto_commit=False, auto_offset_reset="earliest",
