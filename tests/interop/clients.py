@@ -180,8 +180,10 @@ class Java(Client):
         maven = ["mvn", "-B", "-q", "-f", "pom.xml", f"-Dkafka.version={self.version}", f"-Dclient.version={self.version}",
                  "-DoutputDirectory=lib"]
         run([*maven, "dependency:copy-dependencies", "-DincludeScope=runtime"], folder, 300, "mvn", fetch=True)
+        # Later versions of the plugin read the jar's parent POM, which KoP has not published.
+        copy = "org.apache.maven.plugins:maven-dependency-plugin:2.8:copy"
         for jar in self.jars:
-            run([*maven, "dependency:copy", f"-Dartifact={jar}"], folder, 300, "mvn", fetch=True)
+            run([*maven, copy, f"-Dartifact={jar}"], folder, 300, "mvn", fetch=True)
         sources = [name for name in self.compiled() if name.endswith(".java")]
         run(["javac", "-Xlint:-options", "-cp", "lib/*", "-d", "classes", *sources], folder, 120, "javac", fetch=False)
 

@@ -10,7 +10,8 @@ from clients import CLIENTS  # noqa: E402
 NO_LOGGING = "SLF4J(W)"
 # Flags of a double that wants TLS and a token.
 KEY = "a key of 32 bytes or somewhat more"
-SECURED = ["--security-protocol", "SASL_SSL", "--sasl-user", "boss:secret", "--token-key", KEY]
+# The ready line has the token only with --exit-with-parent.
+SECURED = ["--security-protocol", "SASL_SSL", "--sasl-user", "boss:secret", "--token-key", KEY, "--exit-with-parent"]
 
 
 class Tools:
