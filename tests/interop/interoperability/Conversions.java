@@ -233,7 +233,7 @@ final class Conversions extends Sides {
     }
   }
 
-  // Nobody sees what a transaction of Kafka writes before it ends.
+  // As on KoP, Pulsar's consumers get what a transaction of Kafka writes before it ends.
   static void transactions() throws Exception {
     Consumer<byte[]> consumer = subscription("transactions").subscribe();
     try (KafkaProducer<byte[], byte[]> producer = producer("transactional.id", "test")) {
@@ -241,17 +241,15 @@ final class Conversions extends Sides {
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("transactions", bytes("committed"))).get();
       write("transactions", null, bytes("behind"));
-      Message<byte[]> early = consumer.receive(300, TimeUnit.MILLISECONDS);
-      expect(early == null, "before the commit");
+      expect(text(next(consumer).getValue()).equals("committed"), "before the commit");
+      expect(text(next(consumer).getValue()).equals("behind"), "behind");
       producer.commitTransaction();
     }
-    expect(text(next(consumer).getValue()).equals("committed"), "committed");
-    expect(text(next(consumer).getValue()).equals("behind"), "behind");
     expect(read("transactions", 2).get(1).offset() == 1, "offset");
     consumer.close();
   }
 
-  // Nor what an aborted one wrote; markers are gaps.
+  // They also get what an aborted one wrote. Markers are gaps.
   static void aborts() throws Exception {
     try (Consumer<byte[]> consumer = subscription("aborts").subscribe();
          KafkaProducer<byte[], byte[]> producer = producer("transactional.id", "aborts")) {
@@ -262,7 +260,8 @@ final class Conversions extends Sides {
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("aborts", bytes("kept")));
       producer.commitTransaction();
-      expect(text(next(consumer).getValue()).equals("kept"), "what was aborted, or its marker");
+      expect(text(next(consumer).getValue()).equals("aborted"), "what was aborted");
+      expect(text(next(consumer).getValue()).equals("kept"), "the marker of the abort");
       write("aborts", null, bytes("last"));
       expect(text(next(consumer).getValue()).equals("last"), "the marker of the commit");
     }
