@@ -44,6 +44,7 @@ class Sides {
     settings.put("ssl.truststore.type", "PEM");
     settings.put("ssl.truststore.location", authority);
     settings.put("sasl.mechanism", "PLAIN");
+    settings.put("sasl.client.callback.handler.class", PlainLogin.class.getName());
     settings.put("sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required "
         + "username=\"" + namespace + "\" password=\"token:" + token + "\";");
     return settings;
