@@ -55,7 +55,7 @@ class WAVETANK_API Run {
   std::uint64_t below(std::uint64_t bound);
   // Ends the faults of the cluster, the clients and the processes: brokers come back, links are whole, and
   // every partition has its leader. fault() can still return true afterwards. Before the first client or
-  // process, it only waits for the cluster, and the run's faults stay.
+  // process, it waits for the cluster and removes your rules, but the run's faults stay.
   void heal();
   using Record = TopicRecord;
   // Returns all committed records of a topic, by partition. Throws Error if they cannot all be read.

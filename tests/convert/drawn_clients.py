@@ -1,8 +1,8 @@
 """Drawn Kafka and Pulsar clients with several requests in flight, among pauses, crashes and cut links.
 
 Each client is a generator that yields whenever it waits. The clock is frozen, and the cluster has handled one
-client's bytes before the next client acts, so a seed decides what the clients send. How many of a client's requests
-the cluster reads at once still depends on the machine's speed.
+client's bytes before the next client acts. A seed can still give different runs, because the machine's speed decides
+how many of a client's requests the cluster reads at once.
 """
 import collections
 import contextlib
