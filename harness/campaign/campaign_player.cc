@@ -17,6 +17,7 @@ namespace {
 // Returns sentences that say where two plays of one run part, or nothing.
 std::string difference_between(const search::Played& first, const std::vector<ProgramEvent>& first_events,
                                const search::Played& again, const std::vector<ProgramEvent>& again_events) {
+  if (first.remarks.has_machine_limit || again.remarks.has_machine_limit) return "";
   if (first.remarks.trace == again.remarks.trace &&
       (!first.has_processes() || first.failure == again.failure))
     return "";

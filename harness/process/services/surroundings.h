@@ -34,6 +34,7 @@ struct Remarks {
   std::set<std::string> spared_writes;  // They get no faults of their own.
   Cut cut = Cut::none;                  // The run then has a failure that says nothing about the services.
   bool may_differ = false;              // One of them says why the run need not repeat.
+  bool has_machine_limit = false;       // A limit of the real machine has ended the run, at no fixed step.
   bool has_used_checkpoint = false;
   bool has_missed_checkpoint = false;  // The run has left the course to its checkpoint, and shows nothing.
   std::uint64_t trace = 0;     // It covers the thread switches, and all that the processes have written.

@@ -31,8 +31,10 @@ std::uint64_t allocated_bytes(const std::string& folder) {
 
 void Budgets::check_memory(const std::vector<pid_t>& processes) const {
   if (resident_bytes(processes) > memory_bytes)
-    throw Problem{"process.limit", absl::StrCat("uses more than ", memory_bytes >> 20, " MiB of memory."),
-                  Remedy::memory_limit};
+    throw Problem{.check = "process.limit",
+                  .what = absl::StrCat("uses more than ", memory_bytes >> 20, " MiB of memory."),
+                  .remedy = Remedy::memory_limit,
+                  .is_machine_limit = true};
 }
 
 void Budgets::check_files(const std::string& folder, std::uint64_t single_file_bytes) const {
@@ -44,10 +46,11 @@ void Budgets::check_files(const std::string& folder, std::uint64_t single_file_b
 
 void Budgets::check_real_time(DurationNs used_ns) const {
   if (used_ns > real_time_ns) {
-    throw Problem{"process.limit",
-                  absl::StrCat("is still at work after ", real_time_ns / kMillisecond_ns,
-                               " ms of real time in one run."),
-                  Remedy::real_time_limit};
+    throw Problem{.check = "process.limit",
+                  .what = absl::StrCat("is still at work after ", real_time_ns / kMillisecond_ns,
+                                       " ms of real time in one run."),
+                  .remedy = Remedy::real_time_limit,
+                  .is_machine_limit = true};
   }
 }
 

@@ -175,9 +175,11 @@ void judge_end(const ShimEnded& end, const std::string& subject, const std::stri
     throw Problem{"process.crashed",
                   subject + "ended with " + describe_status(end.status) + "." + last_words};
   if (signal != 0 && end.cause == cause_unseen) {
-    throw Problem{"process.limit", subject + "got " + describe_status(end.status) +
-                                       " from outside the simulation, as when the machine runs out of memory "
-                                       "or a real limit is reached."};
+    throw Problem{.check = "process.limit",
+                  .what = subject + "got " + describe_status(end.status) +
+                          " from outside the simulation, as when the machine runs out of memory "
+                          "or a real limit is reached.",
+                  .is_machine_limit = true};
   }
 }
 

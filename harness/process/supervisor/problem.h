@@ -28,7 +28,8 @@ struct Problem {
   std::string what;   // It continues a sentence that begins with the name of the service.
   Remedy remedy = Remedy::none;
   Cut cut = Cut::none;
-  int exec_error = 0;  // Linux has the same problem, and fails an exec with this error.
+  int exec_error = 0;             // Linux has the same problem, and fails an exec with this error.
+  bool is_machine_limit = false;  // Real time decides at which step it is seen.
 
   // Returns `what` and the advice.
   std::string text(FrontEnd front_end) const;

@@ -70,6 +70,7 @@ void Supervisor::start_from(std::shared_ptr<FolderImage> image, const std::set<s
 
 std::string Supervisor::accept(const std::string& service, const Problem& problem) {
   if (!surroundings_.failed()) remarks_.cut = problem.cut;
+  remarks_.has_machine_limit |= problem.is_machine_limit;
   return service + " " + problem.text(settings_.front_end);
 }
 

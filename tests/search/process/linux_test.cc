@@ -183,6 +183,17 @@ TEST_CASE("a run that passes a limit fails by name") {
                 "process.limit", "300 ms of real time");
 }
 
+TEST_CASE("a run that a limit of the machine ends is not blamed for ending at another step") {
+  // Each play prints another number of lines before the limit is seen.
+  const Command hog = python("block = b'x' * (64 << 20)\nwhile True: print(sum(range(999)))");
+  sim::ProcessOptions memory;
+  memory.memory_limit_bytes = 32 << 20;
+  check_failure(Once(hog, memory).result, "process.limit", "32 MiB of memory");
+  sim::ProcessOptions time;
+  time.real_time_limit = 300ms;
+  check_failure(Once(hog, time).result, "process.limit", "300 ms of real time");
+}
+
 TEST_CASE("an instance with too many threads, processes or descriptors fails by name") {
   const auto result_of = [](const std::string& step) {
     return Once(python("import _thread, os, time\nfor _ in range(1100): " + step)).result;
