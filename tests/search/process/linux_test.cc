@@ -184,8 +184,9 @@ TEST_CASE("a run that passes a limit fails by name") {
 }
 
 TEST_CASE("a run that a limit of the machine ends is not blamed for ending at another step") {
-  // Each play prints another number of lines before the limit is seen.
-  const Command hog = python("block = b'x' * (64 << 20)\nwhile True: print(sum(range(999)))");
+  // Each play has another number of turns before the limit is seen.
+  const Command hog = python(
+      "import time\ntime.sleep(1)\nblock = b'x' * (64 << 20)\nwhile True: print(1); time.sleep(0.0001)");
   sim::ProcessOptions memory;
   memory.memory_limit_bytes = 32 << 20;
   check_failure(Once(hog, memory).result, "process.limit", "32 MiB of memory");
