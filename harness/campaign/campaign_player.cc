@@ -6,6 +6,7 @@
 
 #include "harness/campaign/campaign_explain.h"
 #include "harness/core/diagnosis/client_defects.h"
+#include "harness/core/text/text.h"
 #include "harness/embed/api/cluster_impl.h"
 #include "harness/host/system/test_run.h"
 
@@ -17,7 +18,6 @@ namespace {
 // Returns sentences that say where two plays of one run part, or nothing.
 std::string difference_between(const search::Played& first, const std::vector<ProgramEvent>& first_events,
                                const search::Played& again, const std::vector<ProgramEvent>& again_events) {
-  if (first.remarks.has_machine_limit || again.remarks.has_machine_limit) return "";
   if (first.remarks.trace == again.remarks.trace &&
       (!first.has_processes() || first.failure == again.failure))
     return "";
@@ -139,16 +139,19 @@ search::Played CampaignPlayer::play(const search::Script& script) {
     kept.clear_snapshots();
     std::vector<ProgramEvent> again_events;
     search::Played again = play_and_watch(script, played.has_processes(), again_events);
-    const std::string difference = again.remarks.cut != wt::harness::process::Cut::none
-                                       ? ""
-                                       : difference_between(played, events, again, again_events);
-    if (!played.history) played.history = std::move(again.history);
-    if (played.failure.empty() && assertions_.contains(again.failure)) played = std::move(again);
+    const bool can_compare = again.remarks.cut == wt::harness::process::Cut::none &&
+                             !played.remarks.has_machine_limit && !again.remarks.has_machine_limit;
+    const std::string difference = can_compare ? difference_between(played, events, again, again_events) : "";
+    if (played.failure.empty() && (assertions_.contains(again.failure) || again.remarks.has_machine_limit))
+      played = std::move(again);
+    else if (!played.history)
+      played.history = std::move(again.history);
     if (!difference.empty() && played.remarks.may_differ)
       played.remarks.notes.insert("A run went another way when it was played again.");
     if (!difference.empty() && !played.remarks.may_differ) played.details["repeatable"] = difference;
     if (kept.compared_commands.size() == kMostCommands) kept.compared_commands.clear();
-    if (!played.details.contains("repeatable")) kept.compared_commands.insert(played.remarks.commands);
+    if (can_compare && !played.details.contains("repeatable"))
+      kept.compared_commands.insert(played.remarks.commands);
   }
   add_remarks(script, played);
   return played;

@@ -195,6 +195,19 @@ TEST_CASE("a run that a limit of the machine ends is not blamed for ending at an
   check_failure(Once(hog, time).result, "process.limit", "300 ms of real time");
 }
 
+TEST_CASE("a limit of the machine fails a run although only its second play passes it") {
+  int plays = 0;
+  const auto program = [&](sim::Run& run) {
+    sim::ProcessOptions options;
+    options.memory_limit_bytes = 32 << 20;
+    options.restarts = false;
+    const char* const code = ++plays == 2 ? "block = b'x' * (64 << 20)\nwhile True: print(1)" : "pass";
+    sim::Process process(run, "probe", python(code), options);
+    run.expect(process.wait() == 0, "exit");
+  };
+  check_failure(small_campaign().run_with(program, {}), "process.limit", "32 MiB of memory");
+}
+
 TEST_CASE("an instance with too many threads, processes or descriptors fails by name") {
   const auto result_of = [](const std::string& step) {
     return Once(python("import _thread, os, time\nfor _ in range(1100): " + step)).result;
