@@ -30,7 +30,7 @@ SUITES = (
     ("pulsar-client-cpp", "pulsar-client-cpp at commit 1d08b2b3", "real-pulsar-4.2",
      "Only the tests that need a broker and pass on the real one are run. Wavetank has `--real-delays`, without which three "
      "more tests can fail: two of `c_SeekTest` need a send to take a millisecond, and `testGetSchemaTimeout` needs its timer to beat the response. "
-     "Two tests of `ShutdownTest` fail in some runs, and one of them also with that option."),
+     "`ShutdownTest.testDestructor` fails in some runs with or without that option, and `testClose` without it."),
     ("pulsar-rs", "The Rust crate pulsar", "real-pulsar-4.2", ""))
 RAN = ("ok", "failed")
 ON_REAL = {"ok": "passes", "failed": "fails", None: "not run"}
