@@ -5,6 +5,7 @@ group_steps.py.
 """
 
 import difflib
+import json
 import os
 import re
 import subprocess
@@ -85,6 +86,8 @@ class GroupTools(common.Tools):
 
 def comparable(step, text, bootstrap):
     """As for the other tools; besides, members' ids, times and speeds by a name, tables with single blanks."""
+    if step.startswith("verifiable-"):  # The JVM decides the order of the keys.
+        text = re.sub(r"(?m)^\{.*", lambda line: json.dumps(json.loads(line[0]), sort_keys=True), text)
     text = re.sub(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}", "$uuid", text)
     text = re.sub(r"\b[\w-]{22}(?= +/127)", "$uuid", text)
     text = re.sub(r'("(?:\w*[tT]imestamp|avg_throughput|rebalance_time)"): ?[\d.]+', r"\1:$n", text)

@@ -205,6 +205,8 @@ def check_controller_ports(tools):
         addresses = double.about["controllers"].split(",")
         double.call("POST", "/v1/brokers/1/crash")
         double.call("POST", "/v1/controller/crash")
+        # The query waits for the election. Before it, a standby names the dead controller, and the tool times out.
+        assert double.call("GET", "/v1/quorum")["leader"] == 3001
         code, out, err = tools.run(f"metadata-quorum --bootstrap-controller {addresses[2]} describe --status")
         assert code == 0, err
         assert re.search(r"LeaderId:\s+3001\n", out), out
