@@ -198,8 +198,8 @@ Reply SocketTarget::receive(const ConnectionId& id, std::int64_t wait_ms) {
   while (true) {
     Reply reply{Reply::Kind::kFrame, {}};
     if (connection.take_frame(reply.frame)) return reply;
-    const std::int64_t left_ms = give_up_ms - now_ms();
-    if (left_ms <= 0 || !wait_readable(connection.fd, left_ms)) return {Reply::Kind::kNothing, {}};
+    // Reading a program's clock can outlast a short wait, and what has arrived must still be read.
+    if (!wait_readable(connection.fd, give_up_ms - now_ms())) return {Reply::Kind::kNothing, {}};
     if (!connection.read() || connection.buffered.size() > kLargestFrame_bytes) {
       reply = {Reply::Kind::kClosed, Slice::copy_of(connection.buffered)};
       connections_.erase(found);
