@@ -20,6 +20,7 @@ SERVICES = HERE.parent / "process"
 WORK = PORTS / "arm-work"
 IN_CONTAINER = shlex.join(["python3", "-BS", str(HERE / "restrict.py"), "docker"])
 TEST = "wavetank test --date=2040-05-01"
+PROBE = f"{TEST} --allow no-test"
 EXPLORE = ["wavetank", "explore", "--brokers=1", "--set=offsets.topic.num.partitions=1",
            "--repeats=0"]
 FOUND = 5
@@ -62,11 +63,11 @@ class InGuest(unittest.TestCase):
         return first
 
     def check_basics(self):
-        self.repeated(f"{TEST} -- sh -c 'process_probe chance && process_probe_static chance && process_probe address'",
-                      folder=self.new_folder())
-        self.assertIn("60\n", self.output_of(f"{TEST} -- process_probe counter"))
+        probes = "process_probe chance && process_probe_static chance && process_probe address"
+        self.repeated(f"{PROBE} -- sh -c '{probes}'", folder=self.new_folder())
+        self.assertIn("60\n", self.output_of(f"{PROBE} -- process_probe counter"))
         code = "for _ in 'ab': block = bytearray(bytes(300000)); assert not any(block); block[:] = b'x' * 300000"
-        self.output_of(f"{TEST} -- python3 -Sc {shlex.quote(code)}")
+        self.output_of(f"{PROBE} -- python3 -Sc {shlex.quote(code)}")
 
     def lose_updates_in_go(self, seeds, level="v8.0"):
         folder = self.new_folder()
@@ -124,7 +125,9 @@ class Findings(InGuest):
 
 class Processes(InGuest):
     def test_the_library(self):
-        code, output = self.guest.run("process_tests --order decl --durations yes '~[.]~[billing],[gdb]'")
+        # Under emulation each search of the twins takes five minutes.
+        tests = "~[.]~[billing]~[twins],[gdb]"
+        code, output = self.guest.run(f"process_tests --order decl --durations yes '{tests}'", limit_s=3600)
         self.assertEqual(code, 0, output)
 
     def test_go_switches_at_its_locks(self):
@@ -140,7 +143,7 @@ class Processes(InGuest):
             self.assertEqual("built without them" in self.output_of("run_inside 1 1 ./a.out", folder=folder), is_named)
 
     def test_addresses_repeat_without_a_limit_for_the_stack(self):
-        self.repeated(f"ulimit -s unlimited && {TEST} -- process_probe address")
+        self.repeated(f"ulimit -s unlimited && {PROBE} -- process_probe address")
 
 
 class NewestKernelAndProcessor(InGuest):
@@ -153,7 +156,7 @@ class NewestKernelAndProcessor(InGuest):
         self.assertIn("signs=1 rng=1 id=1", self.output_of("process_probe features"))
         for probe in "process_probe", "process_probe_static":
             self.assertIn("signs=0 rng=0 id=0 frequency=1000000000\n",
-                          self.output_of(f"{TEST} -- env {probe} features"))
+                          self.output_of(f"{PROBE} -- env {probe} features"))
 
 
 class LargePages(InGuest):
@@ -176,7 +179,7 @@ class OldKernel(InGuest):
     machine = ("bookworm",)
 
     def test_it_is_refused(self):
-        output = self.output_of(f"{TEST} -- process_probe counter", code=125)
+        output = self.output_of(f"{PROBE} -- process_probe counter", code=125)
         self.assertIn("cannot trap the processor's counter, which on aarch64 came with Linux 6.12", output)
 
 
