@@ -59,7 +59,7 @@ configure_macos() {
   if [ ! -e "$root/usr/include/c++" ]; then
     cp -RL /usr/lib/llvm-22/include/c++ "$root/usr/include"
     # Debian's setting would let the headers call functions that the libc++ of a Mac lacks.
-    sed -i /_LIBCPP_HAS_NO_VENDOR_AVAILABILITY_ANNOTATIONS/d "$root/usr/include/c++/v1/__config_site"
+    sed -i '/_LIBCPP_HAS_VENDOR_AVAILABILITY_ANNOTATIONS/s/0$/1/' "$root/usr/include/c++/v1/__config_site"
   fi
   configure_port macos "-DCMAKE_OSX_SYSROOT=$root" "-DOPENSSL_ROOT_DIR=$libraries" -DWT_TESTS=OFF -DWT_OPTIMISE_HOT=OFF
 }

@@ -43,7 +43,7 @@ void RetentionWatch::see_deletion(const Place& place, std::int64_t offset) {
 }
 
 void RetentionWatch::withdraw_deletion(const Place& place, std::int64_t offset) {
-  permissions_[place.first].deletions[place.second].extract(offset);
+  static_cast<void>(permissions_[place.first].deletions[place.second].extract(offset));
 }
 
 void RetentionWatch::see_resolved_end(const Place& place, std::int64_t high_watermark) {

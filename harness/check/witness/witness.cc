@@ -343,7 +343,7 @@ void Witness::follow_deletion(const kafka::RequestContext& request, const std::s
     const controller::ImagePtr image = cluster_.image();
     if (fate == clients::Fate::refused && !excuses_.has_stalled() && image != nullptr &&
         image->topic(topic) == nullptr)
-      doomed_names_.extract(topic);
+      static_cast<void>(doomed_names_.extract(topic));
   });
 }
 
