@@ -52,8 +52,8 @@ void RequestReader::parse() {
   }
   for (boost::beast::error_code error; !error && !rest.empty() && state_ == State::incomplete;) {
     const bool had_head = parser_->is_header_done();
-    // Beast 1.81 asserts that it gets all five bytes of the last chunk.
-    if (had_head && parser_->chunked() && rest.size() < kLastChunk.size()) break;
+    // Beast 1.81 asserts that it gets all five bytes of the last chunk. Later versions take them in parts.
+    if (had_head && parser_->chunked() && rest.starts_with('0') && rest.size() < kLastChunk.size()) break;
     // Beast has no limit for the line of a chunk or for a trailer, so it gets no more than a head may have.
     const std::size_t offered = std::min(rest.size(), limits_.head_bytes);
     const std::size_t taken = parser_->put(boost::asio::const_buffer(rest.data(), offered), error);
