@@ -88,6 +88,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # the sanitizer build watches for real ones.
   wt_add_cxx_options(-fpch-preprocess -Wno-psabi -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow
                      -Wno-stringop-overread)
+  # Boost.JSON reads a value in the arguments of the placement new that replaces it. By default g++ 16 takes that
+  # value for dead, and drops the stores to it.
+  wt_add_cxx_options(-flifetime-dse=1)
   # At -O2 it also takes the second release of a counted reference for a use after free.
   wt_add_cxx_options($<$<CONFIG:Release>:-Wno-use-after-free>)
   if(WT_UNITY_BUILD)
