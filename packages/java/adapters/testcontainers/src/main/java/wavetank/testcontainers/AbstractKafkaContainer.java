@@ -19,6 +19,7 @@ public abstract class AbstractKafkaContainer<SELF extends AbstractKafkaContainer
   private final int clientPort;
   private final Map<Integer, String> listenerNames = new HashMap<>();
 
+  @SuppressWarnings("this-escape") // A container of Testcontainers is configured through its own overridable methods.
   protected AbstractKafkaContainer(DockerImageName image, int clientPort) {
     super(image);
     this.clientPort = clientPort;

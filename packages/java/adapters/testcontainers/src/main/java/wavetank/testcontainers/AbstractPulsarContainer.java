@@ -13,6 +13,7 @@ public abstract class AbstractPulsarContainer<SELF extends AbstractPulsarContain
 
   private final Map<Integer, Supplier<String>> addresses = new HashMap<>();
 
+  @SuppressWarnings("this-escape") // A container of Testcontainers is configured through its own overridable methods.
   protected AbstractPulsarContainer(DockerImageName image) {
     super(image);
     addExposedPorts(BROKER_PORT, BROKER_HTTP_PORT);
