@@ -125,9 +125,8 @@ class Findings(InGuest):
 
 class Processes(InGuest):
     def test_the_library(self):
-        # Under emulation each search of the twins takes five minutes.
-        tests = "~[.]~[billing]~[twins],[gdb]"
-        code, output = self.guest.run(f"process_tests --order decl --durations yes '{tests}'", limit_s=3600)
+        # Under emulation the search of one twin takes about five minutes.
+        code, output = self.guest.run("process_tests --order decl --durations yes '~[.]~[billing],[gdb]'", limit_s=7200)
         self.assertEqual(code, 0, output)
 
     def test_go_switches_at_its_locks(self):
