@@ -360,7 +360,9 @@ std::optional<Lapse> GroupFlows::judge_position(Flow& flow, const FetchedPart& r
   } else if (read.offset != flow.position) {
     flow.commits.note_seek(read.offset);
   }
-  flow.former_topic = flow.outside = flow.loss = std::nullopt;
+  flow.former_topic.reset();
+  flow.outside.reset();
+  flow.loss.reset();
   return skip;
 }
 

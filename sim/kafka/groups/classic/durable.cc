@@ -77,8 +77,7 @@ void ClassicGroup::load(const GroupMetadataValue& value) {
   previous_state_ = ClassicState::dead;
   state_ = members_.empty() ? ClassicState::empty : ClassicState::stable;
   generation_ = value.generation;
-  protocol_type_.reset();
-  if (!value.protocol_type.empty()) protocol_type_ = value.protocol_type;
+  protocol_type_ = value.protocol_type.empty() ? std::nullopt : std::optional(value.protocol_type);
   protocol_name_ = value.protocol;
   leader_.reset();
   if (!members_.empty()) {
