@@ -126,11 +126,22 @@ class Machine(unittest.TestCase):
         self.assertRegex(self.dev_run(code=1), r"environment.yml has changed.*\n.* delete \S+/conda-forge")
 
     def test_a_system_without_archives_and_dpkg_gets_the_other_packages(self):
-        self.machine(DNF | dict.fromkeys(("node", "npm", "javac", "mvn"), ""))
+        self.machine(DNF | dict.fromkeys(("node", "npm", "mvn"), "") | {"javac": "echo javac 25.0.3"})
         self.assertRegex(
             self.call(ROOT / "dev", "package", "--quick"), "bin/wavetank .* program library python node java go\n"
         )
         self.assertIn("Dockerfile", self.call(ROOT / "dev", "package", "--quick", "deb", code=1))
+
+    def test_an_old_jdk_is_replaced_or_else_the_java_package_is_left_out(self):
+        programs = APT | dict.fromkeys(("node", "npm", "mvn"), "")
+        programs["javac"] = 'if [ -e "$PLAY/jdk" ]; then echo javac 25.0.5; else echo javac 21.0.9; fi'
+        programs["apt-get"] = '[ "$1" = install ] || exit 0; echo "ran apt-get $*"; touch "$PLAY/jdk"'
+        self.machine(programs, boost="1_83", offers="default-jdk-headless 2:1.21-76\nopenjdk-25-jdk-headless 25.0.5+8")
+        said = self.call(ROOT / "dev", "package", "--quick")
+        self.assertRegex(said, r"(?s)ran apt-get install [^\n]* openjdk-25-jdk-headless .* python node java go ")
+        self.machine(programs, boost="1_83", offers="default-jdk-headless 2:1.17-74")
+        said = self.call(ROOT / "dev", "package", "--quick")
+        self.assertRegex(said, r"(?s)'java' needs jdk 25 or later.* python node go ")
 
 
 class Files(unittest.TestCase):
