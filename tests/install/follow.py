@@ -27,11 +27,12 @@ README = ROOT / "README.md"
 TUTORIAL = ROOT / "docs/start/tutorial-python.md"
 SEARCH = "Search for the other faults"
 TOOLCHAIN = "apt-get update; apt-get install --no-install-recommends libc6-dev binutils; cmake/toolchain.sh"
+IMPORT_IN_VIRTUAL_TIME = "wavetank test --allow no-test -- python -c 'import wavetank'"
 PIP = f"""cd; python3 -m venv venv; . venv/bin/activate
 if pip install git+file://{CLONE} >refusal 2>&1; then exit 1; fi
 hint=$(grep -o -m 1 'sudo apt-get install .*' refusal); $hint
 pip install -v git+file://{CLONE}
-wavetank demo --once; wavetank test -- python -c 'import wavetank'"""
+wavetank demo --once; {IMPORT_IN_VIRTUAL_TIME}"""
 
 
 def commands_of(page, heading):
@@ -73,7 +74,7 @@ def dockerfile():
             steps.append(
                 {"FROM": "cd /", "WORKDIR": f"mkdir -p {rest}; cd {rest}", "ENV": f"export {rest}"}[instruction]
             )
-    return "\n".join([*steps, "wavetank test -- python -c 'import wavetank'"])
+    return "\n".join([*steps, IMPORT_IN_VIRTUAL_TIME])
 
 
 def run(command, shown):
